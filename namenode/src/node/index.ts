@@ -34,6 +34,7 @@ export {
   storeWithoutJournal,
   withStoppedNamenode,
 } from './offline/stopped-node.js';
+export { listDiscardableEntries, traceUnappliedEntries } from './offline/unapplied-entries.js';
 export { UnpackedBackup } from './offline/unpacked-backup.js';
 export { rpcAddress } from './ports/addresses.js';
 export { Services } from './services.js';

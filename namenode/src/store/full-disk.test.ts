@@ -8,16 +8,22 @@ import { promisify } from 'node:util';
 import { VirtualClock } from '@rfs/base/system';
 import { openLmdbStore, openLmdbView } from './lmdb.js';
 
-/** A store whose first write fails with `status`. */
-function failingOnce(t: TestContext, status: number) {
+function openStore(t: TestContext, measureDisk = async () => ({ totalBytes: 1 << 30, availableBytes: 1 << 30 })) {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-full-'));
   const clock = new VirtualClock();
-  const store = openLmdbStore(directory, { clock, flushIntervalMs: 10, flushBytes: 1 << 20 });
+  const store = openLmdbStore(directory, { clock, flushIntervalMs: 10, flushBytes: 1 << 20, measureDisk });
   t.after(async () => {
     await new Promise((done) => store.close(done));
     rmSync(directory, { recursive: true });
   });
-  const { env } = store.engine.database;
+  const put = (text: string): void => store.write((writer) => writer.put(Buffer.from(text), Buffer.from(text)));
+  return { directory, clock, store, put, flush: () => promisify(store.whenDurable).call(store) };
+}
+
+/** A store whose first write fails with `status`. */
+function failingOnce(t: TestContext, status: number) {
+  const opened = openStore(t);
+  const { env } = opened.store.engine.database;
   const { startWriting } = env;
   const replace = (value: typeof startWriting) =>
     Object.defineProperty(env, 'startWriting', { value, configurable: true });
@@ -25,8 +31,7 @@ function failingOnce(t: TestContext, status: number) {
     replace(startWriting);
     queueMicrotask(() => done(status));
   });
-  const put = (text: string): void => store.write((writer) => writer.put(Buffer.from(text), Buffer.from(text)));
-  return { directory, clock, store, put, flush: () => promisify(store.whenDurable).call(store) };
+  return opened;
 }
 
 test('on a full disk the rows stay readable, and are written when there is space', async (t) => {
@@ -53,4 +58,16 @@ test('an I/O error on a disk with free space fails the store permanently', async
   await assert.rejects(flush());
   assert.equal(store.isDiskFull, false);
   assert.throws(() => put('b'), /Input\/output/);
+});
+
+test('a flush that may not fit is not attempted until there is space', async (t) => {
+  const space = { totalBytes: 1 << 30, availableBytes: 0 };
+  const { clock, store, put, flush } = openStore(t, async () => space);
+  put('a');
+  await assert.rejects(flush(), /No space/);
+  assert.deepEqual([store.isDiskFull, store.space.usedBytes], [true, 0]);
+  space.availableBytes = 2 << 20;
+  clock.advance(1000);
+  while (store.isDiskFull) await setImmediate();
+  assert.ok(store.space.usedBytes > 0);
 });

@@ -1,8 +1,10 @@
 import { resolve } from 'node:path';
+import type { LogIndex } from '@rfs/base/ids';
 import { formatLossReport } from '@rfs/base/loss-report';
 import type { Command, CommandContext } from '@rfs/cli/contract';
 import { createSystemRuntime, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
 import { UsageError } from '@rfs/cli/options';
+import { listDiscardableEntries, traceUnappliedEntries } from '@rfs/namenode/node';
 import { findLossesFromOverwrite } from '../restore/losses.js';
 import { type RestoreResult, restoreAsSoleMember, restoreBackup } from '../restore/restore.js';
 import { adoptNewerReplicas } from './adopt.js';
@@ -12,7 +14,7 @@ import { describeBackup, reportBackupError } from './text.js';
 const RESTORE = {
   name: 'restore',
   takesWords: true,
-  usage: `$0 FILE | --in-place | --report [FILE] | --adopt [PATH...] [options]
+  usage: `$0 FILE | --in-place [--discard-from INDEX] | --report [FILE] | --adopt [PATH...] [options]
 
 Restores a stopped namenode from a file written by "rfs backup". The namenode becomes the only member of its Raft group, with the
 addresses, name and store in its configuration, and starts in safe mode. The other members then join, with empty directories or
@@ -22,11 +24,14 @@ Run it as the namenode's user, with the namenode's configuration. In a federatio
   switches: {
     overwrite:
       'delete the file system that is currently in the name directories or the remote store, and list what is lost',
-    'dry-run': 'only list the changes that this namenode has and the backup lacks',
+    'dry-run': 'only list the changes that this namenode has and the backup lacks. With --in-place, replay the journal on a copy of the store, or list what --discard-from would discard',
     json: 'print the loss report as one line of JSON',
     'in-place': "recover from this namenode's own state, without a backup, after a majority is permanently lost",
     report: 'report which files of the running cluster are lost, changed or open, and how many blocks are newer',
     adopt: 'in the running cluster, update appended or truncated files to the content of their newer replicas',
+  },
+  parameters: {
+    'discard-from': 'with --in-place, discard this log entry and all later ones, because it crashes every namenode',
   },
 };
 
@@ -60,18 +65,33 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
   const settings = namenodeSettings(context.features);
   const configured = await loadDaemonConfig({ ...RESTORE, ...settings }, args, context);
   if (typeof configured === 'number') return configured;
-  const { config, switches, words } = configured;
+  const { config, switches, parameters, words } = configured;
   const [file] = words;
   const [overwrites, isDryRun, isJson] = ['overwrite', 'dry-run', 'json'].map((name) => switches.has(name));
   if (words.length !== (switches.has('in-place') ? 0 : 1))
     throw new UsageError('expected either one file or --in-place; see rfs restore --help');
-  if (file === undefined && (overwrites || isDryRun || isJson))
-    throw new UsageError('--overwrite, --dry-run and --json need a file; see rfs restore --help');
+  if (file === undefined && (overwrites || isJson))
+    throw new UsageError('--overwrite and --json need a file; see rfs restore --help');
+  const index = parameters['discard-from'];
+  if (index !== undefined && (file !== undefined || !/^\d+$/.test(index)))
+    throw new UsageError('--discard-from needs --in-place and the index of a log entry; see rfs restore --help');
   const { terminal } = context;
   const env = await createSystemRuntime(config, 'namenode', context.features);
   try {
     if (file === undefined) {
-      terminal.out(textOf(await restoreAsSoleMember(config, env)));
+      const discardFrom = index === undefined ? undefined : (Number(index) as LogIndex);
+      const print = (line: string): Promise<void> => {
+        terminal.out(`${line}\n`);
+        return terminal.taken();
+      };
+      if (discardFrom !== undefined) {
+        await print('Log entries to discard:');
+        await listDiscardableEntries(config, env, discardFrom, print);
+      } else if (isDryRun) {
+        await traceUnappliedEntries(config, env, print);
+        await print('All entries were applied to a copy of the store.');
+      }
+      if (!isDryRun) terminal.out(textOf(await restoreAsSoleMember(config, env, discardFrom)));
       return 0;
     }
     const path = resolve(context.workingDirectory, file);

@@ -87,8 +87,9 @@ export async function restoreBackup(
  * Makes the stopped namenode of this configuration the only member of its group, keeping its namespace. Used after the
  * other members are permanently lost, after a remote store has lost its newest changes, or after a damaged journal was
  * removed. Throws StartRefused or JournalCorruption.
+ * @param discardFrom the first entry to discard, which `listDiscardableEntries` must have accepted
  */
-export function restoreAsSoleMember(config: Config, env: OfflineCommandEnv): Promise<RestoreResult> {
+export function restoreAsSoleMember(config: Config, env: OfflineCommandEnv, discardFrom?: LogIndex): Promise<RestoreResult> {
   return withStoppedNamenode(config, env, async (lifecycle) => {
     const { first, disk } = await openNameDirectories(config, env, lifecycle);
     await requireNoLiveLeader(config, env, first);
@@ -98,10 +99,10 @@ export function restoreAsSoleMember(config: Config, env: OfflineCommandEnv): Pro
     // First finish the installation of another member's state if a crash interrupted it: the journal may start after that state.
     if (engine === undefined) await openStateDirectory(env.disk, first, env);
     const head = engine && (await readCheckpointHead(engine));
-    if (head === undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: undefined });
+    if (head === undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: undefined, discardFrom });
     const { clusterId, index, term } = parseCheckpointHead(head);
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
-    return goOnAlone(config, env, { disk, directory: first, checkpoint });
+    return goOnAlone(config, env, { disk, directory: first, checkpoint, discardFrom });
   });
 }
 

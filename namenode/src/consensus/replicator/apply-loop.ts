@@ -154,6 +154,7 @@ export class ApplyLoop {
       if (error instanceof StoreCorruption) this.block(error);
       else {
         this.stopped = true;
+        (error as Error).message += ` (while applying the log after entry ${this.done})`;
         this.source.applyFailed(error as Error);
       }
     } finally {

@@ -17,9 +17,11 @@ export interface RaftSnapshotStore {
   readonly fileName: string;
   /**
    * Makes a consistent copy of the current state in `directory`, which must not exist. The state may change during the
-   * snapshot.
+   * snapshot. Fails without writing if the copy does not fit on the disk.
    */
   copy(directory: string, done: (error: Error | null) => void): void;
+  /** Why a snapshot of this size does not fit on the disk; undefined if it fits. */
+  checkRoom(bytes: number): string | undefined;
   /** Verifies all rows of the snapshot in `directory`, which an engine of the same kind has made, and returns its index. */
   inspect(directory: string, done: (result: StateLogPosition | Error) => void): void;
   /**
@@ -50,7 +52,7 @@ export interface RaftSnapshotChunk {
 
 /** Access to the snapshots of other members. Calls may fail at any time, and may be repeated. */
 export interface RaftSnapshotTransport {
-  /** Asks for a snapshot that contains at least the entry `index`. */
+  /** Asks for a snapshot that contains at least the entry `index`. IOException if the member could not make one. */
   offer(from: PeerId, index: LogIndex, done: (result: RaftSnapshotOffer | Failure) => void): void;
   /** Reads bytes of the snapshot `id` from `offset` on. FileNotFoundException when the snapshot no longer exists. */
   read(from: PeerId, id: number, offset: number, done: (result: RaftSnapshotChunk | Failure) => void): void;

@@ -25,6 +25,7 @@ class TextEngine implements RaftSnapshotStore {
   readonly fileName = 'text';
   snapshots = 0;
   adopted = '';
+  shortage: string | undefined;
   /** The index that the state contains. A snapshot contains the same index. */
   index = INDEX;
   private copied = INDEX;
@@ -36,6 +37,10 @@ class TextEngine implements RaftSnapshotStore {
 
   copy(directory: string, done: (error: Error | null) => void): void {
     this.snapshots++;
+    if (this.shortage !== undefined) {
+      done(new Error(this.shortage));
+      return;
+    }
     this.copied = this.index;
     this.disk.makeDirectory(directory);
     const file = this.disk.open(`${directory}/text`);
@@ -43,6 +48,10 @@ class TextEngine implements RaftSnapshotStore {
       file.close();
       done(error);
     });
+  }
+
+  checkRoom(bytes: number): string | undefined {
+    return bytes > 0 ? this.shortage : undefined;
   }
 
   inspect(_directory: string, done: (result: { index: LogIndex; term: Term }) => void): void {
@@ -229,6 +238,30 @@ test('a transfer whose write fails while it waits to request a chunk again does 
   pair.run();
   assert.deepEqual(pair.heard, [null, MARK]);
 });
+
+for (const [side, maxCopies, source] of [['sourceEngine', 15, 1], ['engine', 1, undefined]] as const) {
+  test(`a transfer backs off and says why while the ${source ? 'source' : 'receiver'} has no room`, () => {
+    const pair = new Pair();
+    let fetches = 0;
+    const keepFetching = (seconds: number): void => {
+      for (let i = 0; i < 10 * seconds && !pair.heard.at(-1); i++) {
+        if (pair.heard.length === fetches) {
+          fetches++;
+          pair.fetch();
+        }
+        pair.run();
+        pair.clock.advance(100);
+      }
+    };
+    pair[side].shortage = 'no room';
+    keepFetching(120);
+    assert.deepEqual([pair.fetcher.obstacle, pair.offsets], [{ source, reason: 'no room' }, []]);
+    assert.ok(pair.sourceEngine.snapshots <= maxCopies);
+    pair[side].shortage = undefined;
+    keepFetching(60);
+    assert.deepEqual([pair.heard.at(-1), pair.fetcher.obstacle], [MARK, undefined]);
+  });
+}
 
 test('a damaged chunk is requested again', () => {
   const pair = new Pair();

@@ -118,7 +118,7 @@ export class RaftSnapshotSource {
     const waiters = this.waiting;
     this.waiting = [];
     for (const { index, done, isLate } of waiters) {
-      if (result instanceof Error) done(failure('RetriableException', `No snapshot could be made: ${result.message}`));
+      if (result instanceof Error) done(failure('IOException', result.message));
       else if (result.mark.index >= index) done(result);
       else if (isLate) this.waiting.push({ index, done, isLate: false });
       else done(failure('RetriableException', `Entry ${index} is not in this state yet`));

@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import type { Config } from '@rfs/base/config';
 import type { Disk } from '@rfs/base/env';
+import type { LogIndex } from '@rfs/base/ids';
 import {
   type ForceNewClusterResult,
   forceNewCluster,
@@ -28,6 +29,8 @@ export interface NewRaftLogOptions {
   /** The first name directory. */
   readonly directory: string;
   readonly checkpoint: StoredCheckpoint | undefined;
+  /** See `ForceNewClusterOptions.discardFrom`. */
+  readonly discardFrom?: LogIndex | undefined;
   /** The first command of the new log. */
   readonly safeMode: CommandMessage<typeof CommandKind.SET_SAFE_MODE>;
 }
@@ -38,14 +41,14 @@ export interface NewRaftLogOptions {
 export async function becomeSoleMember(
   config: Config,
   { clock, random, log }: OfflineCommandEnv,
-  { disk, directory, checkpoint, safeMode }: NewRaftLogOptions,
+  { disk, directory, checkpoint, discardFrom, safeMode }: NewRaftLogOptions,
 ): Promise<SoleMember> {
   const { node, additional } = nodeConfigOf(config);
   const header = { timeMs: clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
   const command = new LogCommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, safeMode);
   const journal = { disk, directory: join(directory, JOURNAL_DIRECTORY_NAME), clock, random: random.fork('restore') };
   const forced = await new Promise<ForceNewClusterResult>((resolve, reject) => {
-    forceNewCluster(journal, { node, command, checkpoint, backupMs: safeMode.restore?.backupMs }, (result) =>
+    forceNewCluster(journal, { node, command, checkpoint, discardFrom, backupMs: safeMode.restore?.backupMs }, (result) =>
       result instanceof Error ? reject(result) : resolve(result),
     );
   });

@@ -5,6 +5,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
 import type { Journal } from '../../consensus/journal/index.js';
+import type { LogEntry } from '../../consensus/raft/index.js';
 import { isSoleVoterIn } from '../../consensus/replicator/index.js';
 import { currentStateDirectory } from '../../consensus/state-transfer/index.js';
 import {
@@ -24,23 +25,27 @@ import { copyAndVerifyStore, openSourceStore, withJournal } from './copy-state.j
 const COPY = 'final-state';
 const BATCH_BYTES = 1 << 20;
 
+type BeforeEntry = (entry: LogEntry) => Promise<void>;
+
 /**
  * Opens the namespace of a stopped namenode with all journal entries applied; after a crash, the journal is ahead of
  * the store. The entries are applied to a copy of the store, because the group may still discard the last ones. A
  * remote store is copied too. Throws StartRefused.
+ * @param beforeEntry with it, the entries are applied one at a time
  */
 export async function openFullyReplayedNamespace(
   config: Config,
   env: OfflineCommandEnv,
   directories: NameDirectories,
   lifecycle: Lifecycle,
+  beforeEntry?: BeforeEntry,
 ): Promise<{ readonly namespace: ReadOnlyNamespace; readonly isSoleVoter: boolean }> {
   const { source, local } = await openSourceStore(config, env, directories, lifecycle);
   return withJournal(env, directories.journal, async (journal) => {
     let store = local;
     if (store === undefined || journal.lastIndex > source.position.index) {
       store = await openLocalStoreCopy(source, env, directories.first, lifecycle);
-      await replay(journal, store);
+      await replay(journal, store, beforeEntry);
     } else if (computeStoreDigest(store) !== source.digest) throw new StartRefused(storeDigestMismatchError().message);
     const namespace = openReadOnlyNamespace(store);
     if (namespace === undefined)
@@ -57,8 +62,8 @@ export async function openLocalStoreCopy(
   lifecycle: Lifecycle,
 ): Promise<Store> {
   const directory = join(nameDirectory, COPY);
-  removeLmdbStore(directory);
-  lifecycle.add('files of the copy', () => removeLmdbStore(directory));
+  removeLocalStoreCopy(nameDirectory);
+  lifecycle.add('files of the copy', () => removeLocalStoreCopy(nameDirectory));
   disk.makeDirectory(directory);
   await copyAndVerifyStore(source, await localStoreCopyTarget(disk, directory), () => undefined);
   return lifecycle.open(
@@ -68,11 +73,28 @@ export async function openLocalStoreCopy(
   );
 }
 
-async function replay(journal: Journal, store: Store): Promise<void> {
-  const machine = new StateMachine(store, NOOP_BLOCK_LISTENER);
-  while (machine.appliedIndex < journal.lastIndex) {
-    const from = (machine.appliedIndex + 1) as LogIndex;
-    machine.applyBatch(journal.read(from, (journal.lastIndex + 1) as LogIndex, BATCH_BYTES), []);
-    await callbackToPromise((done) => store.whenDurable(done));
+/** Removes the copy of `openLocalStoreCopy`, if it exists. */
+export function removeLocalStoreCopy(nameDirectory: string): void {
+  removeLmdbStore(join(nameDirectory, COPY));
+}
+
+/** Reads the entries from `from` to the end. Throws JournalCorruption. */
+export function* journalBatches(journal: Journal, from: number): Generator<LogEntry[]> {
+  for (let next = from; next <= journal.lastIndex; ) {
+    const entries = journal.read(next as LogIndex, (journal.lastIndex + 1) as LogIndex, BATCH_BYTES);
+    next += entries.length;
+    yield entries;
   }
+}
+
+async function replay(journal: Journal, store: Store, beforeEntry: BeforeEntry | undefined): Promise<void> {
+  const machine = new StateMachine(store, NOOP_BLOCK_LISTENER);
+  for (const entries of journalBatches(journal, machine.appliedIndex + 1)) {
+    for (let at = 0; at < entries.length; at = machine.appliedIndex + 1 - entries[0]!.index) {
+      await beforeEntry?.(entries[at]!);
+      machine.applyBatch(entries.slice(at, beforeEntry && at + 1), []);
+      if (store.backlogBytes >= BATCH_BYTES) await callbackToPromise((done) => store.whenDurable(done));
+    }
+  }
+  await callbackToPromise((done) => store.whenDurable(done));
 }

@@ -3,13 +3,15 @@ import { type RaftSnapshotStore, removedStateDirectoryName } from '../../consens
 import { PreloadedNamespaceState, type StateMachine } from '../../namespace/index.js';
 import { discardLmdbStore, LMDB_FILE, openLmdbStore, type ReplaceableLmdbStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
-import { forEachRedundantDirectory, type RedundantNameDirectories } from './directories/redundant-disk.js';
+import type { NameDirectories } from './directories/name-directories.js';
+import { callbackToPromise } from './journal-trimmer.js';
+import { forEachRedundantDirectory } from './directories/redundant-disk.js';
 import { readClosedStoreLogPosition } from './store-check.js';
 
 /** The LMDB store under the namespace, as the code that installs snapshots uses it. */
 export function lmdbRaftSnapshotStore(
   store: ReplaceableLmdbStore,
-  directories: RedundantNameDirectories,
+  directories: NameDirectories,
   machine: StateMachine,
   replaced: (done: () => void) => void,
   env: NamenodeEnv,
@@ -24,7 +26,11 @@ export function lmdbRaftSnapshotStore(
   };
   return {
     fileName: LMDB_FILE,
-    copy: (directory, done) => store.hotCopy(directory, done),
+    copy: (directory, done) => {
+      const copy = () => callbackToPromise((copied) => store.hotCopy(directory, copied));
+      void directories.reserve.withRoom(store.space.fileBytes, copy).then(() => done(null), done);
+    },
+    checkRoom: (bytes) => directories.reserve.checkRoom(bytes),
     inspect: (directory, done) => {
       void readClosedStoreLogPosition(env, directory).then(done, done);
     },

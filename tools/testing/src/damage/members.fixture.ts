@@ -48,6 +48,12 @@ export class CorruptibleMember {
     return join(this.storeDirectory, LMDB_FILE);
   }
 
+  /** Undefined without a local checkpoint. */
+  get checkpointFile(): string | undefined {
+    const name = readdirSync(this.nameDirectory).find((each) => each.startsWith('checkpoint-'));
+    return name && join(this.nameDirectory, name, LMDB_FILE);
+  }
+
   /** The paths of the journal's segments, oldest first. */
   get segments(): string[] {
     const journal = join(this.nameDirectory, 'journal');
@@ -63,8 +69,8 @@ export class CorruptibleMember {
     await until(`${this.name} has exited`, () => !isProcessAlive(this.pid));
   }
 
-  start(): NamenodeProcess {
-    this.process = new NamenodeProcess(['--conf', join(this.described.dir, 'conf')]);
+  start(environment?: Record<string, string>): NamenodeProcess {
+    this.process = new NamenodeProcess(['--conf', join(this.described.dir, 'conf')], environment);
     return this.process;
   }
 

@@ -15,7 +15,7 @@ import {
   startCorruptibleMembers,
 } from './members.fixture.js';
 
-test('a sole namenode fails only the calls that need a damaged row, and drops a broken last write', async (t) => {
+test('a sole namenode rebuilds its store, also after a restore, and drops a broken last write', async (t) => {
   const { members, rfs, call, untilHealthy, untilProblem } = await startCorruptibleMembers(t);
   const [sole] = members as [CorruptibleMember];
   await rfs('fs -mkdir /a /z');
@@ -35,6 +35,7 @@ test('a sole namenode fails only the calls that need a damaged row, and drops a 
   sole.start();
   await untilHealthy();
   await rfs('dfsadmin -safemode leave');
+  await until('it has a checkpoint', () => sole.checkpointFile !== undefined);
   await rfs('fs -mkdir /z/last');
   await sole.stop();
   corruptTextInFile(sole.segments.at(-1)!, '/z/last');
@@ -43,11 +44,25 @@ test('a sole namenode fails only the calls that need a damaged row, and drops a 
   assert.match(restarted.log, /dropped the broken last write/);
   assert.equal(await sole.caller.exists('/z/last'), true, 'the store had the change');
 
-  await sole.stop();
-  corruptTextInFile(sole.storeFile, rootEntryKeySuffix('ledger'));
-  sole.start();
-  await untilProblem(sole, /is damaged.*rfs restore/);
+  await until('it has a checkpoint for its new journal', () => restarted.log.includes('wrote a checkpoint'));
   await rfs('dfsadmin -safemode wait');
+  await rfs('fs -mkdir /z/newest');
+  corruptTextInFile(sole.storeFile, rootEntryKeySuffix('ledger'));
+  await call('fs -ls /');
+  await restarted.ended;
+  assert.match(restarted.log, /Start this namenode again/);
+  await sole.start().rpc();
+  await rfs('fs -ls /ledger /z/newest');
+  await sole.stop();
+  rmSync(sole.storeDirectory, { recursive: true });
+  await sole.start().rpc();
+  await rfs('dfsadmin -safemode wait');
+  await rfs('fs -ls /ledger /z/newest');
+
+  // With two faults, it serves what is intact, but does not start again.
+  for (const file of [sole.checkpointFile!, sole.storeFile]) corruptTextInFile(file, rootEntryKeySuffix('ledger'));
+  await call('fs -ls /');
+  await untilProblem(sole, /is damaged.*rfs restore/);
   for (const line of [
     'fs -cat /ledger',
     'fs -ls /',
@@ -63,6 +78,8 @@ test('a sole namenode fails only the calls that need a damaged row, and drops a 
   assert.equal(await rfs('fs -cat /z/intact'), readFileSync(RFS_PROGRAM_PATH, 'utf8'));
   const { code, out } = await call('doctor');
   assert.ok(code !== 0 && /is damaged/.test(out) && !/All data/.test(out), out);
+  await sole.stop();
+  await assert.rejects(sole.start().rpc(), /checkpoint-\d+ is damaged too/);
 });
 
 test('two namenodes with a journal node repair damage, and leave a state mismatch to the operator', async (t) => {

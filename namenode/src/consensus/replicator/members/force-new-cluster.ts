@@ -37,11 +37,13 @@ export interface ForceNewClusterOptions {
    * for one of its own.
    */
   readonly checkpoint?: StoredCheckpoint | undefined;
+  /** This entry and all later ones are discarded, even if they are committed. The state must not contain them. */
+  readonly discardFrom?: LogIndex | undefined;
   /** The start time of the backup that contains the checkpoint. */
   readonly backupMs?: number | undefined;
 }
 
-/** With a checkpoint, the term is raised by up to this much. */
+/** If log indexes may be used again, the term is raised by up to this much. */
 const MAX_TERM_STEP = 1 << 20;
 
 type Done = (result: ForceNewClusterResult | Error) => void;
@@ -54,7 +56,7 @@ type Done = (result: ForceNewClusterResult | Error) => void;
  */
 export function forceNewCluster(
   options: Omit<JournalOptions, 'observer'>,
-  { node, command, checkpoint, backupMs }: ForceNewClusterOptions,
+  { node, command, checkpoint, discardFrom, backupMs }: ForceNewClusterOptions,
   done: Done,
 ): void {
   let result: ForceNewClusterResult | Error;
@@ -80,7 +82,7 @@ export function forceNewCluster(
   const { owner, hardState } = journal;
   const self = { ...node, id: owner };
   const reset = checkpoint !== undefined && !journalHasEntry(journal, checkpoint) ? checkpoint : undefined;
-  const lastIndex = reset?.index ?? journal.lastIndex;
+  const lastIndex = reset?.index ?? (discardFrom === undefined ? journal.lastIndex : ((discardFrom - 1) as LogIndex));
   const commit = (lastIndex + 2) as LogIndex;
   const id = 1 + options.random.uint32() * 2 ** 16 + options.random.below(2 ** 16);
   const ancestors = checkpoint?.lineage ?? restoredGroupAncestors(roster.incarnation);
@@ -89,7 +91,7 @@ export function forceNewCluster(
   const membership = encodeMembership({ ...singleNodeMembership(owner), context });
   if (reset !== undefined) journal.resetTo({ index: reset.index, term: reset.term, membership });
   result = { self, lost: roster.members.filter(({ id }) => id !== owner), lastIndex };
-  const step = checkpoint === undefined ? 1 : 1 + options.random.below(MAX_TERM_STEP);
+  const step = (checkpoint ?? discardFrom) === undefined ? 1 : 1 + options.random.below(MAX_TERM_STEP);
   const term = (Math.max(hardState.term, checkpoint?.term ?? 0) + step) as Term;
   // The command comes first, so that a crash cannot leave a sole voter whose log lacks the command.
   const entries: LogEntry[] = [

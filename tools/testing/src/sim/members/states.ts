@@ -10,6 +10,7 @@ const FILE = 'rows';
 /** How long it takes, in ms, until the engine reports that a state has been adopted. */
 const ADOPT_MS = 2;
 const SLOW_COPY_ONE_IN = 3;
+const NO_ROOM_ONE_IN = 20;
 const SLOW_COPY_MS = 20_000;
 
 interface EngineDeps {
@@ -48,6 +49,10 @@ export class SimSnapshotEngine implements RaftSnapshotStore {
         done(error);
       });
     });
+  }
+
+  checkRoom(): string | undefined {
+    return this.deps.random.below(NO_ROOM_ONE_IN) === 0 ? 'its disk has no room' : undefined;
   }
 
   inspect(directory: string, done: (result: StateLogPosition | Error) => void): void {
