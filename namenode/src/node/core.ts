@@ -107,20 +107,10 @@ export async function openNamenodeCore(
   const base = {
     directories,
     history,
-    state: {
-      store: state.store,
-      machine,
-      parityScan: blocks.parityScan,
-      sizes: state.sizes,
-      onTrustChanged: (isTrusted: boolean) => {
-        blocks.suspendsDeletions = !isTrusted;
-      },
-    },
-    ...state.replication,
+    state: { ...state, blocks },
     observer: nodeMetrics,
     bootstraps,
     bootstrap: () => bootstrapCommand(config, env, additional?.name, fetched),
-    stateClusterId: () => machine.groupId,
     isRestorePending: () => machine.state.isRestorePending,
     versions: {
       known: NEWEST_LOG_VERSION,

@@ -1,24 +1,15 @@
-import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
-import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
-import {
-  type IntegrityHistory,
-  type IntegrityHistoryStore,
-  IntegrityMonitor,
-  type IntegrityMonitoredState,
-} from '../consensus/integrity/index.js';
+import type { IntegrityHistory, IntegrityHistoryStore } from '../consensus/integrity/index.js';
 import {
   type ConflictingGroupMonitor,
   HaTransitions,
-  JournalNodeStateTransfer,
   type MemberRpcContext,
-  MembershipManager,
   PeerLinks,
   RaftGroupJoiner,
   RaftSnapshotClient,
@@ -27,64 +18,41 @@ import {
   checkSoleVoterJournalIntact,
   encodeRoster,
   FIRST_MEMBER_ID,
-  type LogApplier,
   type MemberLogVersions,
   peerAddress,
-  RaftGroupView,
-  RaftReplicator,
+  type RaftReplicator,
   type ReplicationObserver,
 } from '../consensus/replicator/index.js';
-import { RaftSnapshotFetcher, RaftSnapshotSource, type RaftSnapshotStore } from '../consensus/state-transfer/index.js';
 import type { AssignmentProto } from '../generated/load.js';
 import { checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
 import { openConflictingGroupMonitor } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
+import { type AssembledMember, assembleMember, type MemberDeps, type MemberState } from './member.js';
 import { advertisedAddressesOf, type BoundPorts, electionTimingOf, type NodeConfig } from './node-config.js';
 import type { NameDirectories } from './storage/directories/name-directories.js';
-import { callbackToPromise } from './storage/journal-trimmer.js';
 
 /** A node's membership in its Raft group. */
-export interface RaftMember {
+export interface RaftMember extends AssembledMember {
   readonly nodeConfig: NodeConfig;
-  readonly replicator: RaftReplicator;
-  readonly group: RaftGroupView;
   readonly links: PeerLinks;
-  readonly membershipManager: MembershipManager;
   readonly takeover: HaTransitions;
-  readonly integrity: IntegrityMonitor;
   readonly rivals: ConflictingGroupMonitor;
-  /** Empty while the id is not known yet. */
-  readonly clusterId: () => string;
   /** The name of this node, if it was configured to create a cluster. */
   readonly bootstrapsAs: string | undefined;
   readonly versions: MemberLogVersions;
   readonly secret: ClusterSecret;
-  /** Raft snapshots for other members; undefined without a store on this machine. */
-  readonly source: RaftSnapshotSource | undefined;
-  /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
-  readonly fetched: () => number | undefined;
 }
 
 export interface RaftMemberDeps {
   readonly directories: NameDirectories;
   readonly history: IntegrityHistoryStore;
-  readonly applier: LogApplier;
   /** Absent on a journal node. */
-  readonly state?: IntegrityMonitoredState;
-  /** The store; absent on a journal node, and with a remote store. */
-  readonly engine?: RaftSnapshotStore;
-  /**
-   * Used without an engine: called when the journal restarts after `index`. Must call `done` when the applier has
-   * reached that index.
-   */
-  readonly onReset?: (index: LogIndex, done: () => void) => void;
+  readonly state?: MemberState;
   readonly observer: ReplicationObserver;
   /** True if this node creates a new cluster when its directory is empty. */
   readonly bootstraps: boolean;
   /** Creates a new cluster: its id, and the first entry of its log. */
   readonly bootstrap: () => { readonly clusterId: string; readonly entry: Uint8Array };
-  /** The cluster's id from the state, for groups whose log does not contain it. */
-  readonly stateClusterId: () => string;
   /** See NamespaceStateRow. */
   readonly isRestorePending: () => boolean;
   readonly versions: MemberLogVersions;
@@ -102,11 +70,9 @@ export async function openRaftMember(
   base: RaftMemberDeps,
   lifecycle: Lifecycle,
 ): Promise<RaftMember> {
-  const { clock, random, defer, log, user } = env;
-  const { engine, directories, versions, history, state } = base;
-  const { disk, first: directory } = directories;
-  // Until the replicator starts, only the journal has the id if the store was never flushed or is damaged.
-  const clusterId = (): string => group.roster.clusterId || base.stateClusterId() || replicator.storedRoster.clusterId;
+  const { clock, random, log, user } = env;
+  const { directories, versions, history, state } = base;
+  const directory = directories.first;
   checkNoSecurityDowngrade(config, directory);
   const secret = openClusterSecret(config, directory, base.bootstraps && nodeConfig.additional === undefined);
   const callerFor = (component: string): MemberRpcContext => ({
@@ -125,7 +91,7 @@ export async function openRaftMember(
           const own = group.members.find(({ id }) => id === group.self);
           return own && peerAddress(own);
         },
-        clusterId,
+        clusterId: () => assembled.clusterId(),
         incarnationId: () => group.incarnation?.id,
         durableIndexReport: () => replicator.retention.durableIndexReport,
         log,
@@ -134,135 +100,69 @@ export async function openRaftMember(
       }),
     (opened) => opened.close(),
   );
-  const isJournalNode = nodeConfig.node.role === 'journal';
-  let newClusterId = '';
-  const transport = new RaftSnapshotClient({
-    ...callerFor('snapshots'),
-    addressOf: (id) => links.addressOf(id),
-    knownVersion: base.versions.known,
-  });
-  const fetcher = engine && new RaftSnapshotFetcher({ disk, directory, engine, transport, clock, log });
-  const replicator: RaftReplicator = await lifecycle.open(
-    'replicator',
-    () =>
-      RaftReplicator.open({
-        disk,
-        directory: directories.journal,
-        clock,
-        random: random.fork('replicator'),
-        defer,
-        applier: base.applier,
-        observer: base.observer,
-        alone: base.bootstraps,
-        joins: !base.bootstraps,
-        isJournalNode,
-        knownVersion: versions.known,
-        peers: links,
-        transfer: fetcher ?? new JournalNodeStateTransfer(transport, (index, done) => base.onReset?.(index, done)),
-        identity: () => {
-          const made = base.bootstrap();
-          newClusterId = made.clusterId;
-          return made.entry;
-        },
-        context: () =>
-          encodeRoster({
-            clusterId: newClusterId,
-            lastId: FIRST_MEMBER_ID,
-            members: [{ ...nodeConfig.node, id: FIRST_MEMBER_ID }],
-          }),
-        fatal: env.fatal,
-        onLoss: (isDropped) =>
-          log.warn(
-            isDropped
-              ? 'dropped the broken last write of the journal; unless a power loss has interrupted it, acknowledged changes may be lost'
-              : 'the journal has lost a write; this member recovers with the help of the others',
-          ),
-        onJournalGrowth: (bytes, maxBytes) =>
-          log.warn(
-            'the journal keeps growing because a namenode still needs its entries; writes are blocked at the limit',
-            {
-              bytes,
-              maxBytes,
-            },
-          ),
-        hung: (hung) => {
-          if (hung === undefined) log.info('the disks respond again');
-          else
-            log.error('a disk does not respond; writes are blocked unless another namenode can become the leader', {
-              hung,
-            });
-        },
-        limits: {
-          diskLimitMs: config.get(options.diskLimitMs),
-          applyCount: config.get(options.applyBatchEntries),
-          applySliceMs: config.get(options.applySliceMs),
-          waitingBytes: config.get(options.maximumProposalBytes),
-          writeBytes: config.get(options.maximumBatchBytes),
-          segmentBytes: config.get(options.segmentBytes),
-          retainedBytes: config.get(options.retainedJournalBytes),
-          retainedMs: config.get(options.retainedJournalMs),
-          maxJournalBytes: config.get(options.maximumJournalBytes),
-        },
-      }),
-    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
-  );
-  checkOwnJournal(replicator, nodeConfig, directory);
-  const group = new RaftGroupView(replicator);
   const canRejoin = nodeConfig.contacts.length > 0;
-  if (canRejoin) checkJournalOfGroup(replicator, history.current, directories.journal);
-  const fetched = (): number | undefined => fetcher?.progress;
-  const onTrustChanged = (isTrusted: boolean): void => {
-    state?.onTrustChanged(isTrusted);
-    source?.revoke();
-  };
-  const integrity: IntegrityMonitor = new IntegrityMonitor({
-    replicator,
-    group,
-    state: state && { ...state, onTrustChanged },
+  let newClusterId = '';
+  const deps: MemberDeps = {
+    ...env,
+    random: random.fork('member'),
+    directories,
     history,
-    broadcast: (report) => links.broadcast(report),
-    fetched,
-    certificateExpiryMs: () => firstCertificateExpiryMs(env.certificates),
+    state,
+    peers: links,
+    snapshots: new RaftSnapshotClient({
+      ...callerFor('snapshots'),
+      addressOf: (id) => links.addressOf(id),
+      knownVersion: versions.known,
+    }),
+    raft: {
+      observer: base.observer,
+      alone: base.bootstraps,
+      identity: () => {
+        const made = base.bootstrap();
+        newClusterId = made.clusterId;
+        return made.entry;
+      },
+      context: () =>
+        encodeRoster({
+          clusterId: newClusterId,
+          lastId: FIRST_MEMBER_ID,
+          members: [{ ...nodeConfig.node, id: FIRST_MEMBER_ID }],
+        }),
+      limits: {
+        diskLimitMs: config.get(options.diskLimitMs),
+        applyCount: config.get(options.applyBatchEntries),
+        applySliceMs: config.get(options.applySliceMs),
+        waitingBytes: config.get(options.maximumProposalBytes),
+        writeBytes: config.get(options.maximumBatchBytes),
+        segmentBytes: config.get(options.segmentBytes),
+        retainedBytes: config.get(options.retainedJournalBytes),
+        retainedMs: config.get(options.retainedJournalMs),
+        maxJournalBytes: config.get(options.maximumJournalBytes),
+      },
+    },
+    versions,
     canRejoin,
     scrubIntervalMs: config.get(options.scrubIntervalMs),
-    clock,
-    log,
-  });
-  const source =
-    engine &&
-    new RaftSnapshotSource({
-      disk: env.disk,
-      directory: join(directory, 'copies'),
-      engine,
-      clock,
-      random: random.fork('copies'),
-      defer,
-      membershipAt: (index) => replicator.membershipAt(index),
-      pinAbove: (index) => replicator.retention.pinAbove(index),
-      isTrusted: () => integrity.isTrusted,
-      onDamage: (damage) => state?.store.report(damage),
-    });
-  if (source !== undefined) lifecycle.add('copies of the state', () => source.close());
+    certificateExpiryMs: () => firstCertificateExpiryMs(env.certificates),
+  };
+  const assembled: AssembledMember = await lifecycle.open(
+    'member',
+    () => assembleMember(deps),
+    ({ close }) => new Promise<void>(close),
+  );
+  const { replicator, group, membershipManager, integrity } = assembled;
+  checkOwnJournal(replicator, nodeConfig, directory);
+  if (canRejoin) checkJournalOfGroup(replicator, history.current, directories.journal);
   replicator.watch(() => links.follow(group.roster));
   replicator.watch(leaderLogger(replicator, log, env.roleChanged));
-  const membershipManager = new MembershipManager(replicator, group, clusterId, versions, clock, log, isJournalNode);
-  lifecycle.add('membership manager', () => membershipManager.close());
-  const takeover = new HaTransitions(group, membershipManager, callerFor('takeover'));
-  lifecycle.add('integrity monitor', () => integrity.close());
   const member = {
-    integrity,
+    ...assembled,
     nodeConfig,
-    replicator,
-    group,
     links,
-    membershipManager,
-    takeover,
-    clusterId,
+    takeover: new HaTransitions(group, membershipManager, callerFor('takeover')),
     bootstrapsAs: base.bootstraps ? nodeConfig.node.name : undefined,
     versions,
     secret,
-    source,
-    fetched,
   };
   const rivals = openConflictingGroupMonitor(env, member, directories, base.isRestorePending);
   lifecycle.add('rival monitor', () => rivals.close());

@@ -2,7 +2,6 @@ import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { crossSitePolicyFromConfig } from '@rfs/base/http';
-import type { LogIndex } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
 import { monitorCertificateExpiry } from '@rfs/base/tls';
@@ -17,7 +16,6 @@ import {
   superuserRule,
 } from '@rfs/protocol/users';
 import { addRaftGroupProtocol } from '../consensus/peers/index.js';
-import { JournalNodeApplier } from '../consensus/replicator/index.js';
 import { addHaProtocol, NamenodeMetrics, openNamenodeHttpPort } from '../endpoints/index.js';
 import { NEWEST_LOG_VERSION } from '../namespace/index.js';
 import { mustRejoinRaftGroup } from './conflicting-groups.js';
@@ -59,21 +57,14 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   const directories = await openNameDirectories(config, env, lifecycle).catch(giveUp);
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
-  const applier = new JournalNodeApplier();
   const base = {
     directories,
     history: openIntegrityHistory(directories.first, env, lifecycle),
-    applier,
-    onReset: (index: LogIndex, done: () => void) => {
-      applier.appliedIndex = index;
-      done();
-    },
     observer: nodeMetrics,
     bootstraps: false,
     bootstrap: () => {
       throw new StartRefused('a journal node cannot create a cluster');
     },
-    stateClusterId: () => '',
     isRestorePending: () => false,
     versions: { known: NEWEST_LOG_VERSION, valid: undefined },
   };

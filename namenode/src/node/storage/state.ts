@@ -6,7 +6,8 @@ import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
 import type { RemoteStore, StoreLocation, VerifiedStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
-import type { RaftMember, RaftMemberDeps } from '../group.js';
+import type { RaftMember } from '../group.js';
+import type { StateReplication } from '../member.js';
 import type { NameDirectories } from './directories/name-directories.js';
 
 /** Receives notifications of changes of the state. There are none before the replicator starts. */
@@ -43,7 +44,7 @@ export interface NamenodeState {
   /** The free space inside the file of a local store. */
   readonly reusableBytes?: () => number;
   readonly sizes?: IntegrityMonitoredState['sizes'];
-  readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
+  readonly replication: StateReplication;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;
   /** The log index of the oldest copy of the store in a redundant name directory; infinite without one. */

@@ -1,6 +1,6 @@
-import type { LogApplier, RaftReplicator, StateTransfer } from '@rfs/namenode/consensus/replicator';
-import type { RaftSnapshotStore } from '@rfs/namenode/consensus/state-transfer';
+import type { RaftReplicator } from '@rfs/namenode/consensus/replicator';
 import type { StateMachine } from '@rfs/namenode/namespace';
+import type { StateReplication } from '@rfs/namenode/node';
 import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import type { VerifiedStore } from '@rfs/namenode/store';
 import type { HashedMemoryStore } from './hashed-store.js';
@@ -9,13 +9,9 @@ import type { HashedMemoryStore } from './hashed-store.js';
 export interface MemberStateBackend {
   /** All rows that the machine sees. */
   readonly store: HashedMemoryStore;
-  /** The store as the machine uses it. Absent on a journal node. */
-  readonly verified?: VerifiedStore;
   readonly machine: StateMachine;
-  readonly applier: LogApplier;
-  readonly transfer: StateTransfer;
-  /** Absent if it has no copies of its state to offer. */
-  readonly engine?: RaftSnapshotStore;
+  /** The store as the machine uses it, and how the log reaches it. Absent on a journal node. */
+  readonly namenode?: { readonly store: VerifiedStore; readonly replication: StateReplication };
   /** The journal is open. Returns the log that takes the proposals. */
   attach(replicator: RaftReplicator): ReplicatedLog;
   /** Called from time to time: the store becomes durable, and the journal may cut the entries that it contains. */

@@ -6,29 +6,27 @@ import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
 import { BlockManager } from '@rfs/namenode/blocks';
-import { EMPTY_INTEGRITY_HISTORY, type IntegrityHistory, IntegrityMonitor } from '@rfs/namenode/consensus/integrity';
-import { JournalNodeStateTransfer, MembershipManager } from '@rfs/namenode/consensus/peers';
+import { EMPTY_INTEGRITY_HISTORY, type IntegrityHistory } from '@rfs/namenode/consensus/integrity';
+import type { MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { PeerId, RaftMessage } from '@rfs/namenode/consensus/raft';
 import {
   checkSoleVoterJournalIntact,
   type DurableIndexReport,
-  JournalNodeApplier,
-  RaftGroupView,
   type RaftMemberInfo,
-  RaftReplicator,
+  type RaftReplicator,
 } from '@rfs/namenode/consensus/replicator';
 import {
   currentStateDirectory,
   findStaleStateDirectories,
   type InstalledSnapshotRecord,
-  RaftSnapshotFetcher,
-  RaftSnapshotSource,
   readInstalledSnapshotRecord,
   recoverInstalledSnapshot,
   removeInstalledSnapshotRecord,
 } from '@rfs/namenode/consensus/state-transfer';
-import { raftGroupIdOf, readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
+import type { IntegrityReportProto } from '@rfs/namenode/generated/raft';
+import { readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
 import { throwDefect } from '@rfs/namenode/namespace/harness.fixture';
+import { assembleMember } from '@rfs/namenode/node';
 import { VerifiedStore } from '@rfs/namenode/store';
 import { SIM_BLOCK_MANAGER_CONFIG, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
@@ -36,7 +34,7 @@ import { oldStoreImage } from '../world/origin.js';
 import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/process.js';
 import type { SimMember, SimWorld, VolatileMemberState } from '../world/types.js';
 import { createLogApplier } from './applier.js';
-import { bootstrappedDisk, SIM_CLUSTER_ID, SIM_JOURNAL_DIRECTORY, SIM_NAME_DIRECTORY } from './bootstrap.js';
+import { bootstrappedDisk, SIM_JOURNAL_DIRECTORY, SIM_NAME_DIRECTORY } from './bootstrap.js';
 import { SimDiskLatency } from './disk-latency.js';
 import { HashedMemoryStore } from './hashed-store.js';
 import { replicatorInternalsOf } from './internals.js';
@@ -266,128 +264,64 @@ export class SimMemberMachine implements SimMember {
         defectFound: throwDefect,
         release: world.upgrade.releaseOf(this),
       });
-    const transport = new SimSnapshotTransport(world, this, process);
     const random = this.random.fork(`start ${++this.starts}`);
     const defer = (action: () => void): void => {
       world.scheduler.after(0, () => process.run(action));
     };
     const fatal = (error: Error): void => this.fatal(error);
     let state: MemberStateBackend;
-    if (this.isJournalNode) state = this.journalState(openMachine, transport);
-    else if (world.remote === undefined) state = this.localState(openMachine, transport, process, disk);
+    if (this.isJournalNode) state = this.journalState(openMachine);
+    else if (world.remote === undefined) state = this.localState(openMachine, process, disk);
     else
       state = remoteStoreStateBackend(world.remote, {
         member: this,
         process,
         random,
-        transport,
         openMachine,
         defer,
         fatal,
       });
-    const { store, verified, machine, applier, transfer, engine } = state;
-    const versions = world.upgrade.versionsOf(machine);
-    const replicator = RaftReplicator.open({
-      disk,
-      directory: SIM_JOURNAL_DIRECTORY,
+    const { store, machine, namenode } = state;
+    const { replicator, integrity, membershipManager, source } = assembleMember({
       clock: process,
       random,
       defer,
-      applier,
-      observer: { journalWrote: () => {}, appliedBatch: () => {}, proposalRefused: () => {} },
-      alone: false,
-      joins: true,
-      isJournalNode: this.isJournalNode,
-      transfer,
-      knownVersion: versions.known,
-      peers: {
-        send: (messages) => this.send(messages),
-        ...SIM_RAFT_SETTINGS,
-      },
-      identity: () => {
-        throw new InvariantViolation('identity', `${this.id} founds a second cluster`);
-      },
+      log: silentLogger,
       fatal,
-      limits: {
-        ...SIM_JOURNAL_LIMITS,
-        applyCount: this.endpoint % 2 === 0 ? 8 : 1,
+      disk,
+      directories: { disk, first: SIM_NAME_DIRECTORY, journal: SIM_JOURNAL_DIRECTORY },
+      history: this.history,
+      state: namenode && { ...namenode, machine, blocks, sizes: namenode.replication.engine && (() => ({})) },
+      peers: {
+        ...SIM_RAFT_SETTINGS,
+        send: (messages) => this.send(messages),
+        broadcast: (report) => this.broadcast(report),
       },
+      snapshots: new SimSnapshotTransport(world, this, process),
+      raft: {
+        observer: { journalWrote: () => {}, appliedBatch: () => {}, proposalRefused: () => {} },
+        alone: false,
+        identity: () => {
+          throw new InvariantViolation('identity', `${this.id} founds a second cluster`);
+        },
+        limits: { ...SIM_JOURNAL_LIMITS, applyCount: this.endpoint % 2 === 0 ? 8 : 1 },
+      },
+      versions: world.upgrade.versionsOf(machine),
+      canRejoin: true,
+      scrubIntervalMs: SCRUB_MS,
+      certificateExpiryMs: () => undefined,
     });
     // After a mere power cut, a true sole voter would need `rfs restore --in-place`, which is not simulated.
     if (this.hasLostWrites && replicator.isSoleVoter) {
       this.corrupted ||= replicator.loss === 'unknown';
       checkSoleVoterJournalIntact(replicator, SIM_JOURNAL_DIRECTORY);
     }
-    const source =
-      engine &&
-      new RaftSnapshotSource({
-        disk,
-        directory: `${SIM_NAME_DIRECTORY}/copies`,
-        engine,
-        clock: process,
-        random: random.fork('copies'),
-        defer,
-        membershipAt: (index) => replicator.membershipAt(index),
-        pinAbove: (index) => replicator.retention.pinAbove(index),
-        isTrusted: () => integrity.isTrusted,
-        onDamage: (damage) => verified?.report(damage),
-      });
+    const replicatedLog = state.attach(replicator);
     const loaderPace = slowBlockMapRebuild(process, random.fork('rebuild'));
     const server = this.isJournalNode
       ? undefined
-      : new SimNamenodeProcess(
-          world,
-          this,
-          process,
-          replicator,
-          state.attach(replicator),
-          machine,
-          blocks,
-          loaderPace,
-          defer,
-        );
-    const group = new RaftGroupView(replicator);
-    const membershipManager = new MembershipManager(
-      replicator,
-      group,
-      () => raftGroupIdOf(SIM_CLUSTER_ID, this.world.place?.joinsAs),
-      versions,
-      process,
-      silentLogger,
-      this.isJournalNode,
-    );
-    const onTrustChanged = (isTrusted: boolean): void => {
-      assertInvariant(world.hasSpoiledStore, 'false alarm', () => `${integrity.own.problem}`);
-      blocks.suspendsDeletions = !isTrusted;
-      source?.revoke();
-    };
-    const integrity: IntegrityMonitor = new IntegrityMonitor({
-      replicator,
-      group,
-      state: verified && {
-        store: verified,
-        machine,
-        parityScan: blocks.parityScan,
-        sizes: engine && (() => ({})),
-        onTrustChanged,
-      },
-      history: this.history,
-      broadcast: (report) => {
-        for (const to of world.members)
-          if (to !== this)
-            world.query(
-              this,
-              to,
-              (other) => other.integrity.onReport(report),
-              () => {},
-            );
-      },
-      fetched: () => undefined,
-      canRejoin: true,
-      scrubIntervalMs: SCRUB_MS,
-      clock: process,
-      log: silentLogger,
-    });
+      : new SimNamenodeProcess(world, this, process, replicator, replicatedLog, machine, blocks, loaderPace, defer);
+    const verified = namenode?.store;
     this.running = { process, replicator, machine, store, verified, integrity, membershipManager, source, server };
     this.id = replicator.self;
     if (!this.hasLostWrites) world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal);
@@ -401,27 +335,19 @@ export class SimMemberMachine implements SimMember {
     this.scheduleCompaction(process, state);
   }
 
-  private journalState(
-    openMachine: (store: Store) => StateMachine,
-    transport: SimSnapshotTransport,
-  ): MemberStateBackend {
+  private journalState(openMachine: (store: Store) => StateMachine): MemberStateBackend {
     const store = new HashedMemoryStore();
-    const applier = new JournalNodeApplier();
-    const transfer = new JournalNodeStateTransfer(transport, (index, done) => {
-      applier.appliedIndex = index;
-      this.journalBegan = index;
-      done();
-    });
-    const compact = (replicator: RaftReplicator): void => this.checkRetention(replicator);
-    return { store, machine: openMachine(store), applier, transfer, attach: (replicator) => replicator, compact };
+    const attach = (replicator: RaftReplicator): RaftReplicator => {
+      const onReplaced = (): void => {
+        this.journalBegan = replicator.appliedIndex;
+      };
+      replicator.loop.listener = { onApplied: () => {}, onReplaced };
+      return replicator;
+    };
+    return { store, machine: openMachine(store), attach, compact: (replicator) => this.checkRetention(replicator) };
   }
 
-  private localState(
-    openMachine: (store: Store) => StateMachine,
-    transport: SimSnapshotTransport,
-    clock: SimProcess,
-    disk: Disk,
-  ): MemberStateBackend {
+  private localState(openMachine: (store: Store) => StateMachine, clock: SimProcess, disk: Disk): MemberStateBackend {
     const { world, random } = this;
     const damage = this.image.isSpoiled ? findStoreDamage(this.image) : undefined;
     const store = damage === undefined ? this.image.image() : new HashedMemoryStore();
@@ -438,17 +364,10 @@ export class SimMemberMachine implements SimMember {
     return {
       store,
       machine,
-      verified,
-      engine,
-      applier: createLogApplier(world, this, verified, machine, random),
-      transfer: new RaftSnapshotFetcher({
-        disk,
-        directory: SIM_NAME_DIRECTORY,
-        engine,
-        transport,
-        clock,
-        log: silentLogger,
-      }),
+      namenode: {
+        store: verified,
+        replication: { engine, applier: createLogApplier(world, this, verified, machine, random) },
+      },
       attach: (replicator) => replicator,
       compact: (replicator) => {
         this.keepImage(this.running!);
@@ -475,6 +394,8 @@ export class SimMemberMachine implements SimMember {
       work();
       const core = this.running === undefined ? undefined : replicatorInternalsOf(this.running.replicator).core;
       if (core === undefined || this.running?.process !== process) return;
+      const { integrity } = this.running;
+      assertInvariant(integrity.isTrusted || world.hasSpoiledStore, 'false alarm', () => `${integrity.own.problem}`);
       world.raftChecker.inspect(core);
       if (core.role === 'leader') world.leases.inspect(this, core.term);
     } catch (error) {
@@ -510,6 +431,11 @@ export class SimMemberMachine implements SimMember {
       world.raftChecker.sent(message);
       world.sent(this, message);
     }
+  }
+
+  private broadcast(report: IntegrityReportProto): void {
+    const deliver = ({ integrity }: VolatileMemberState): void => integrity.onReport(report);
+    for (const to of this.world.members) if (to !== this) this.world.query(this, to, deliver, () => {});
   }
 
   private scheduleCompaction(process: SimProcess, state: MemberStateBackend): void {

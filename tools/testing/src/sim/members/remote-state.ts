@@ -2,7 +2,6 @@ import type { Random } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
-import { JournalNodeStateTransfer } from '@rfs/namenode/consensus/peers';
 import { MEMORY_RESIDENT_KEY_RANGES, raftGroupIdOf, type StateMachine } from '@rfs/namenode/namespace';
 import { RemoteStoreApplier, RowPrefetchingLog } from '@rfs/namenode/node';
 import { DIGEST_RANGE_START_KEY, STORE_DIGEST_KEY, VerifiedStore } from '@rfs/namenode/store';
@@ -14,7 +13,6 @@ import { recordAppliedBatch } from './applier.js';
 import { SIM_CLUSTER_ID } from './bootstrap.js';
 import type { MemberStateBackend } from './member-state.js';
 import { RemoteStoreWithShadowCopy } from './shadowed-remote-store.js';
-import type { SimSnapshotTransport } from './snapshot-transport.js';
 
 /** With no cache, a page is gone at the next fetch. */
 const CACHE_BYTES = [0, 4 << 10, 1 << 20];
@@ -26,7 +24,6 @@ interface RemoteStateDeps {
   readonly member: SimMember;
   readonly process: SimProcess;
   readonly random: Random;
-  readonly transport: SimSnapshotTransport;
   readonly openMachine: (store: Store) => StateMachine;
   readonly defer: (action: () => void) => void;
   readonly fatal: (error: Error) => void;
@@ -70,10 +67,8 @@ export function remoteStoreStateBackend(remote: SimRemoteStore, deps: RemoteStat
   });
   return {
     store: store.mirror,
-    verified,
     machine,
-    applier,
-    transfer: new JournalNodeStateTransfer(deps.transport, (index, done) => applier.skipTo(index, done)),
+    namenode: { store: verified, replication: { applier, onReset: (index, done) => applier.skipTo(index, done) } },
     attach: (replicator) => {
       applier.start(replicator, () => raftGroupIdOf(SIM_CLUSTER_ID, member.world.place?.joinsAs), {
         intervalMs: 100 + random.below(1000),
