@@ -1,25 +1,15 @@
-import { type AssembledMember, assembleMember, type MemberDeps, type MemberState } from './member.js';
-import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
-import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
-import {
-  type IntegrityHistory,
-  type IntegrityHistoryStore,
-  IntegrityMonitor,
-  type IntegrityMonitoredState,
-} from '../consensus/integrity/index.js';
+import type { IntegrityHistory, IntegrityHistoryStore } from '../consensus/integrity/index.js';
 import {
   type ConflictingGroupMonitor,
   HaTransitions,
-  JournalNodeStateTransfer,
   type MemberRpcContext,
-  MembershipManager,
   PeerLinks,
   RaftGroupJoiner,
   RaftSnapshotClient,
@@ -28,21 +18,18 @@ import {
   checkSoleVoterJournalIntact,
   encodeRoster,
   FIRST_MEMBER_ID,
-  type LogApplier,
   type MemberLogVersions,
   peerAddress,
-  RaftGroupView,
-  RaftReplicator,
+  type RaftReplicator,
   type ReplicationObserver,
 } from '../consensus/replicator/index.js';
-import { RaftSnapshotFetcher, RaftSnapshotSource, type RaftSnapshotStore } from '../consensus/state-transfer/index.js';
 import type { AssignmentProto } from '../generated/load.js';
 import { checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
 import { openConflictingGroupMonitor } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
+import { type AssembledMember, assembleMember, type MemberDeps, type MemberState } from './member.js';
 import { advertisedAddressesOf, type BoundPorts, electionTimingOf, type NodeConfig } from './node-config.js';
 import type { NameDirectories } from './storage/directories/name-directories.js';
-import { callbackToPromise } from './storage/journal-trimmer.js';
 
 /** A node's membership in its Raft group. */
 export interface RaftMember extends AssembledMember {
@@ -130,35 +117,39 @@ export async function openRaftMember(
     raft: {
       observer: base.observer,
       alone: base.bootstraps,
-        identity: () => {
-          const made = base.bootstrap();
-          newClusterId = made.clusterId;
-          return made.entry;
-        },
-        context: () =>
-          encodeRoster({
-            clusterId: newClusterId,
-            lastId: FIRST_MEMBER_ID,
-            members: [{ ...nodeConfig.node, id: FIRST_MEMBER_ID }],
-          }),
-        limits: {
-          diskLimitMs: config.get(options.diskLimitMs),
-          applyCount: config.get(options.applyBatchEntries),
-          applySliceMs: config.get(options.applySliceMs),
-          waitingBytes: config.get(options.maximumProposalBytes),
-          writeBytes: config.get(options.maximumBatchBytes),
-          segmentBytes: config.get(options.segmentBytes),
-          retainedBytes: config.get(options.retainedJournalBytes),
-          retainedMs: config.get(options.retainedJournalMs),
-          maxJournalBytes: config.get(options.maximumJournalBytes),
-        },
+      identity: () => {
+        const made = base.bootstrap();
+        newClusterId = made.clusterId;
+        return made.entry;
+      },
+      context: () =>
+        encodeRoster({
+          clusterId: newClusterId,
+          lastId: FIRST_MEMBER_ID,
+          members: [{ ...nodeConfig.node, id: FIRST_MEMBER_ID }],
+        }),
+      limits: {
+        diskLimitMs: config.get(options.diskLimitMs),
+        applyCount: config.get(options.applyBatchEntries),
+        applySliceMs: config.get(options.applySliceMs),
+        waitingBytes: config.get(options.maximumProposalBytes),
+        writeBytes: config.get(options.maximumBatchBytes),
+        segmentBytes: config.get(options.segmentBytes),
+        retainedBytes: config.get(options.retainedJournalBytes),
+        retainedMs: config.get(options.retainedJournalMs),
+        maxJournalBytes: config.get(options.maximumJournalBytes),
+      },
     },
     versions,
     canRejoin,
     scrubIntervalMs: config.get(options.scrubIntervalMs),
     certificateExpiryMs: () => firstCertificateExpiryMs(env.certificates),
   };
-  const assembled: AssembledMember = await lifecycle.open('member', () => assembleMember(deps), ({ close }) => new Promise<void>(close));
+  const assembled: AssembledMember = await lifecycle.open(
+    'member',
+    () => assembleMember(deps),
+    ({ close }) => new Promise<void>(close),
+  );
   const { replicator, group, membershipManager, integrity } = assembled;
   checkOwnJournal(replicator, nodeConfig, directory);
   if (canRejoin) checkJournalOfGroup(replicator, history.current, directories.journal);

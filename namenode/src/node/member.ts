@@ -167,26 +167,26 @@ function journalNodeReplication(): StateReplication {
 
 function journalEventLoggers(log: Logger): Pick<ReplicatorOptions, 'onLoss' | 'onJournalGrowth' | 'hung'> {
   return {
-        onLoss: (isDropped) =>
-          log.warn(
-            isDropped
-              ? 'dropped the broken last write of the journal; unless a power loss has interrupted it, acknowledged changes may be lost'
-              : 'the journal has lost a write; this member recovers with the help of the others',
-          ),
-        onJournalGrowth: (bytes, maxBytes) =>
-          log.warn(
-            'the journal keeps growing because a namenode still needs its entries; writes are blocked at the limit',
-            {
-              bytes,
-              maxBytes,
-            },
-          ),
-        hung: (hung) => {
-          if (hung === undefined) log.info('the disks respond again');
-          else
-            log.error('a disk does not respond; writes are blocked unless another namenode can become the leader', {
-              hung,
-            });
+    onLoss: (isDropped) =>
+      log.warn(
+        isDropped
+          ? 'dropped the broken last write of the journal; unless a power loss has interrupted it, acknowledged changes may be lost'
+          : 'the journal has lost a write; this member recovers with the help of the others',
+      ),
+    onJournalGrowth: (bytes, maxBytes) =>
+      log.warn(
+        'the journal keeps growing because a namenode still needs its entries; writes are blocked at the limit',
+        {
+          bytes,
+          maxBytes,
         },
-};
+      ),
+    hung: (hung) => {
+      if (hung === undefined) log.info('the disks respond again');
+      else
+        log.error('a disk does not respond; writes are blocked unless another namenode can become the leader', {
+          hung,
+        });
+    },
+  };
 }

@@ -1,4 +1,3 @@
-import type { StateReplication } from '../member.js';
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
@@ -7,7 +6,8 @@ import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
 import type { RemoteStore, StoreLocation, VerifiedStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
-import type { RaftMember, RaftMemberDeps } from '../group.js';
+import type { RaftMember } from '../group.js';
+import type { StateReplication } from '../member.js';
 import type { NameDirectories } from './directories/name-directories.js';
 
 /** Receives notifications of changes of the state. There are none before the replicator starts. */

@@ -1,7 +1,6 @@
-import type { StateReplication } from '@rfs/namenode/node';
-import type { LogApplier, RaftReplicator, StateTransfer } from '@rfs/namenode/consensus/replicator';
-import type { RaftSnapshotStore } from '@rfs/namenode/consensus/state-transfer';
+import type { RaftReplicator } from '@rfs/namenode/consensus/replicator';
 import type { StateMachine } from '@rfs/namenode/namespace';
+import type { StateReplication } from '@rfs/namenode/node';
 import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import type { VerifiedStore } from '@rfs/namenode/store';
 import type { HashedMemoryStore } from './hashed-store.js';

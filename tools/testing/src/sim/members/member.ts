@@ -1,5 +1,3 @@
-import { assembleMember } from '@rfs/namenode/node';
-import type { IntegrityReportProto } from '@rfs/namenode/generated/raft';
 import { SimulatedDisk, type SimulatedDiskOptions } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
@@ -8,29 +6,27 @@ import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
 import { BlockManager } from '@rfs/namenode/blocks';
-import { EMPTY_INTEGRITY_HISTORY, type IntegrityHistory, IntegrityMonitor } from '@rfs/namenode/consensus/integrity';
-import { JournalNodeStateTransfer, MembershipManager } from '@rfs/namenode/consensus/peers';
+import { EMPTY_INTEGRITY_HISTORY, type IntegrityHistory } from '@rfs/namenode/consensus/integrity';
+import type { MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { PeerId, RaftMessage } from '@rfs/namenode/consensus/raft';
 import {
   checkSoleVoterJournalIntact,
   type DurableIndexReport,
-  JournalNodeApplier,
-  RaftGroupView,
   type RaftMemberInfo,
-  RaftReplicator,
+  type RaftReplicator,
 } from '@rfs/namenode/consensus/replicator';
 import {
   currentStateDirectory,
   findStaleStateDirectories,
   type InstalledSnapshotRecord,
-  RaftSnapshotFetcher,
-  RaftSnapshotSource,
   readInstalledSnapshotRecord,
   recoverInstalledSnapshot,
   removeInstalledSnapshotRecord,
 } from '@rfs/namenode/consensus/state-transfer';
-import { raftGroupIdOf, readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
+import type { IntegrityReportProto } from '@rfs/namenode/generated/raft';
+import { readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
 import { throwDefect } from '@rfs/namenode/namespace/harness.fixture';
+import { assembleMember } from '@rfs/namenode/node';
 import { VerifiedStore } from '@rfs/namenode/store';
 import { SIM_BLOCK_MANAGER_CONFIG, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
@@ -38,7 +34,7 @@ import { oldStoreImage } from '../world/origin.js';
 import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/process.js';
 import type { SimMember, SimWorld, VolatileMemberState } from '../world/types.js';
 import { createLogApplier } from './applier.js';
-import { bootstrappedDisk, SIM_CLUSTER_ID, SIM_JOURNAL_DIRECTORY, SIM_NAME_DIRECTORY } from './bootstrap.js';
+import { bootstrappedDisk, SIM_JOURNAL_DIRECTORY, SIM_NAME_DIRECTORY } from './bootstrap.js';
 import { SimDiskLatency } from './disk-latency.js';
 import { HashedMemoryStore } from './hashed-store.js';
 import { replicatorInternalsOf } from './internals.js';
@@ -296,7 +292,11 @@ export class SimMemberMachine implements SimMember {
       directories: { disk, first: SIM_NAME_DIRECTORY, journal: SIM_JOURNAL_DIRECTORY },
       history: this.history,
       state: namenode && { ...namenode, machine, blocks, sizes: namenode.replication.engine && (() => ({})) },
-      peers: { ...SIM_RAFT_SETTINGS, send: (messages) => this.send(messages), broadcast: (report) => this.broadcast(report) },
+      peers: {
+        ...SIM_RAFT_SETTINGS,
+        send: (messages) => this.send(messages),
+        broadcast: (report) => this.broadcast(report),
+      },
       snapshots: new SimSnapshotTransport(world, this, process),
       raft: {
         observer: { journalWrote: () => {}, appliedBatch: () => {}, proposalRefused: () => {} },
@@ -320,17 +320,7 @@ export class SimMemberMachine implements SimMember {
     const loaderPace = slowBlockMapRebuild(process, random.fork('rebuild'));
     const server = this.isJournalNode
       ? undefined
-      : new SimNamenodeProcess(
-          world,
-          this,
-          process,
-          replicator,
-replicatedLog,
-          machine,
-          blocks,
-          loaderPace,
-          defer,
-        );
+      : new SimNamenodeProcess(world, this, process, replicator, replicatedLog, machine, blocks, loaderPace, defer);
     const verified = namenode?.store;
     this.running = { process, replicator, machine, store, verified, integrity, membershipManager, source, server };
     this.id = replicator.self;
@@ -357,11 +347,7 @@ replicatedLog,
     return { store, machine: openMachine(store), attach, compact: (replicator) => this.checkRetention(replicator) };
   }
 
-  private localState(
-    openMachine: (store: Store) => StateMachine,
-    clock: SimProcess,
-    disk: Disk,
-  ): MemberStateBackend {
+  private localState(openMachine: (store: Store) => StateMachine, clock: SimProcess, disk: Disk): MemberStateBackend {
     const { world, random } = this;
     const damage = this.image.isSpoiled ? findStoreDamage(this.image) : undefined;
     const store = damage === undefined ? this.image.image() : new HashedMemoryStore();
@@ -378,7 +364,10 @@ replicatedLog,
     return {
       store,
       machine,
-      namenode: { store: verified, replication: { engine, applier: createLogApplier(world, this, verified, machine, random) } },
+      namenode: {
+        store: verified,
+        replication: { engine, applier: createLogApplier(world, this, verified, machine, random) },
+      },
       attach: (replicator) => replicator,
       compact: (replicator) => {
         this.keepImage(this.running!);

@@ -2,7 +2,6 @@ import type { Random } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
-import { JournalNodeStateTransfer } from '@rfs/namenode/consensus/peers';
 import { MEMORY_RESIDENT_KEY_RANGES, raftGroupIdOf, type StateMachine } from '@rfs/namenode/namespace';
 import { RemoteStoreApplier, RowPrefetchingLog } from '@rfs/namenode/node';
 import { DIGEST_RANGE_START_KEY, STORE_DIGEST_KEY, VerifiedStore } from '@rfs/namenode/store';
@@ -14,7 +13,6 @@ import { recordAppliedBatch } from './applier.js';
 import { SIM_CLUSTER_ID } from './bootstrap.js';
 import type { MemberStateBackend } from './member-state.js';
 import { RemoteStoreWithShadowCopy } from './shadowed-remote-store.js';
-import type { SimSnapshotTransport } from './snapshot-transport.js';
 
 /** With no cache, a page is gone at the next fetch. */
 const CACHE_BYTES = [0, 4 << 10, 1 << 20];
