@@ -4,6 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import { type BlockId, type GenerationStamp, isId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
+import { catchStoreCorruption } from '@rfs/base/store';
 import { escapeControlChars, hasControlChars } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
@@ -43,7 +44,6 @@ import {
   type MonotonicToWallClockOffset,
 } from '../clients/index.js';
 import type { DatanodesOfReleaseProto } from '../generated/raft.js';
-import { catchStoreCorruption } from '@rfs/base/store';
 import { type ClusterIdentityRow, readMigrationTrial, type StateMachine } from '../namespace/index.js';
 import { submitBlockReport } from './block-report.js';
 import { DatanodeCallOrderGuard } from './call-order-guard.js';
@@ -246,7 +246,9 @@ export class DatanodeService {
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
     // A namenode with a damaged store deletes no replicas, and datanodes end a trial only when told that it is finalized.
-    const trial = this.leadership.leading ? catchStoreCorruption(() => readMigrationTrial(this.machine.tree.store)) : undefined;
+    const trial = this.leadership.leading
+      ? catchStoreCorruption(() => readMigrationTrial(this.machine.tree.store))
+      : undefined;
     return {
       cmds,
       haStatus: {

@@ -231,7 +231,12 @@ class LmdbStore extends LmdbReader implements LocalStore {
   private maybeFlush(): void {
     const { flushOptions, buffer } = this;
     if (this.writer.busy || this.error !== null || buffer.activeRows === 0) return;
-    if (flushOptions === undefined || this.waiting.length > 0 || buffer.activeBytes >= flushOptions.flushBytes || this.writer.isShortOfRoom(buffer.activeRows, buffer.activeBytes)) {
+    if (
+      flushOptions === undefined ||
+      this.waiting.length > 0 ||
+      buffer.activeBytes >= flushOptions.flushBytes ||
+      this.writer.isShortOfRoom(buffer.activeRows, buffer.activeBytes)
+    ) {
       this.beginFlush();
     } else if (this.timer === null) this.flushWithin(flushOptions.flushIntervalMs, flushOptions.clock);
   }

@@ -48,7 +48,10 @@ export class LmdbBackgroundWriter {
   /** True if these rows should be written now, because many more might not fit into one transaction. */
   isShortOfRoom(rowCount: number, rowBytes: number): boolean {
     const { last } = this;
-    return last !== undefined && transactionBytes(last.space, rowCount, rowBytes) > Math.max(MIN_FREE_BYTES, last.roomBytes / 4);
+    return (
+      last !== undefined &&
+      transactionBytes(last.space, rowCount, rowBytes) > Math.max(MIN_FREE_BYTES, last.roomBytes / 4)
+    );
   }
 
   get busy(): boolean {
@@ -70,7 +73,11 @@ export class LmdbBackgroundWriter {
     const begin = (): void => this.database.env.startWriting(rows.seal(), (status) => end(lmdbStatusToError(status)));
     if (this.measureDisk === undefined) begin();
     // If the disk cannot be measured, the write itself shows whether the disk works.
-    else this.measureDisk().then((disk) => (this.fits(rows, disk) ? begin() : end(lmdbStatusToError(constants.errno.ENOSPC))), begin);
+    else
+      this.measureDisk().then(
+        (disk) => (this.fits(rows, disk) ? begin() : end(lmdbStatusToError(constants.errno.ENOSPC))),
+        begin,
+      );
   }
 
   private fits(rows: WriteBufferRowSet, { availableBytes }: DiskSpace): boolean {

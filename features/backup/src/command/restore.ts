@@ -24,7 +24,8 @@ Run it as the namenode's user, with the namenode's configuration. In a federatio
   switches: {
     overwrite:
       'delete the file system that is currently in the name directories or the remote store, and list what is lost',
-    'dry-run': 'only list the changes that this namenode has and the backup lacks. With --in-place, replay the journal on a copy of the store, or list what --discard-from would discard',
+    'dry-run':
+      'only list the changes that this namenode has and the backup lacks. With --in-place, replay the journal on a copy of the store, or list what --discard-from would discard',
     json: 'print the loss report as one line of JSON',
     'in-place': "recover from this namenode's own state, without a backup, after a majority is permanently lost",
     report: 'report which files of the running cluster are lost, changed or open, and how many blocks are newer',

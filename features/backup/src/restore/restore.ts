@@ -89,7 +89,11 @@ export async function restoreBackup(
  * removed. Throws StartRefused or JournalCorruption.
  * @param discardFrom the first entry to discard, which `listDiscardableEntries` must have accepted
  */
-export function restoreAsSoleMember(config: Config, env: OfflineCommandEnv, discardFrom?: LogIndex): Promise<RestoreResult> {
+export function restoreAsSoleMember(
+  config: Config,
+  env: OfflineCommandEnv,
+  discardFrom?: LogIndex,
+): Promise<RestoreResult> {
   return withStoppedNamenode(config, env, async (lifecycle) => {
     const { first, disk } = await openNameDirectories(config, env, lifecycle);
     await requireNoLiveLeader(config, env, first);
@@ -99,7 +103,8 @@ export function restoreAsSoleMember(config: Config, env: OfflineCommandEnv, disc
     // First finish the installation of another member's state if a crash interrupted it: the journal may start after that state.
     if (engine === undefined) await openStateDirectory(env.disk, first, env);
     const head = engine && (await readCheckpointHead(engine));
-    if (head === undefined) return goOnAlone(config, env, { disk, directory: first, checkpoint: undefined, discardFrom });
+    if (head === undefined)
+      return goOnAlone(config, env, { disk, directory: first, checkpoint: undefined, discardFrom });
     const { clusterId, index, term } = parseCheckpointHead(head);
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
     return goOnAlone(config, env, { disk, directory: first, checkpoint, discardFrom });

@@ -43,6 +43,13 @@ export interface RaftSnapshotOffer {
   readonly digest: Uint8Array;
 }
 
+/** Why a snapshot could not be made or stored. */
+export interface StateTransferObstacle {
+  /** The member that could not make it; undefined if the fault is the receiver's. */
+  readonly source: PeerId | undefined;
+  readonly reason: string;
+}
+
 /** A chunk of a snapshot. */
 export interface RaftSnapshotChunk {
   readonly data: Uint8Array;

@@ -1,10 +1,16 @@
 import { Blake3, crc32c } from '@rfs/base/checksum';
-import type { Clock, Disk, DiskFile, Timer } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, type Clock, type Disk, type DiskFile, type Timer } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { PeerId, RaftSnapshotMeta } from '../raft/index.js';
 import type { RaftSnapshotRequirement, StateTransfer } from '../replicator/index.js';
-import type { RaftSnapshotChunk, RaftSnapshotOffer, RaftSnapshotStore, RaftSnapshotTransport } from './contract.js';
+import type {
+  RaftSnapshotChunk,
+  RaftSnapshotOffer,
+  RaftSnapshotStore,
+  RaftSnapshotTransport,
+  StateTransferObstacle,
+} from './contract.js';
 import {
   commitInstalledSnapshotRecord,
   findStaleStateDirectories,
@@ -55,6 +61,8 @@ interface Request {
 const RETRY_MS = 200;
 /** The transfer is aborted when nothing has arrived for this long. The received part is kept for the next attempt. */
 const GIVE_UP_MS = 5000;
+/** The pause after an obstacle, because each attempt may copy a whole store. */
+const BACKOFF: Backoff = { firstMs: 1000, maxMs: 30_000 };
 
 /**
  * Fetches a snapshot from another member in checksummed chunks, into a separate directory next to the current state.
@@ -62,6 +70,11 @@ const GIVE_UP_MS = 5000;
  * snapshot only if it is complete and durable, its digest matches, and it was accepted.
  */
 export class RaftSnapshotFetcher implements StateTransfer {
+  /** What has ended the last attempt, until a download begins. */
+  obstacle: StateTransferObstacle | undefined;
+  private failures = { count: 0, retryMs: 0 };
+  /** The size of the last offer. While that does not fit, no member is asked to make another snapshot. */
+  private offeredBytes = 0;
   private readonly options: RaftSnapshotFetcherOptions;
   private download: Download | null = null;
   private fetched: { readonly path: string; readonly mark: RaftSnapshotMeta } | null = null;
@@ -84,13 +97,21 @@ export class RaftSnapshotFetcher implements StateTransfer {
   /** @inheritdoc StateTransfer */
   fetch(requirement: RaftSnapshotRequirement, from: PeerId, done: Done): void {
     this.request = { requirement, from, done };
-    this.progressMs = this.options.clock.monotonicMs();
+    const { clock } = this.options;
+    const waitMs = this.failures.retryMs - clock.monotonicMs();
+    if (waitMs > 0) {
+      // The caller may have another way to catch up by then, so it is not kept waiting for a long pause.
+      const next = () => (waitMs > GIVE_UP_MS ? this.end(null) : this.fetch(requirement, from, done));
+      this.timer = clock.setTimer(Math.min(Math.ceil(waitMs), GIVE_UP_MS), next);
+      return;
+    }
+    this.progressMs = clock.monotonicMs();
     const { download } = this;
     if (download !== null && (download.from !== from || download.offer.mark.index < requirement.minIndex))
       this.discardDownload();
     this.options.log.info('fetching a snapshot', { from, index: requirement.minIndex });
-    if (this.download === null) this.requestOffer();
-    else this.next(this.download);
+    if (this.download !== null) this.next(this.download);
+    else if (this.hasRoom()) this.requestOffer();
   }
 
   /** @inheritdoc StateTransfer */
@@ -103,6 +124,7 @@ export class RaftSnapshotFetcher implements StateTransfer {
         return;
       }
       this.fetched = null;
+      this.failures = { count: 0, retryMs: 0 };
       log.info('installed a snapshot', { index: mark.index });
       const name = path.slice(directory.length + 1);
       for (const stale of findStaleStateDirectories(disk, directory, { mark, name })) engine.discard(stale);
@@ -126,14 +148,25 @@ export class RaftSnapshotFetcher implements StateTransfer {
         // Copying a large store takes longer than a request may wait. The next fetch waits for the same copy.
         this.options.log.info('the snapshot is not ready yet, and will be requested again', { from });
         this.end(null);
-      } else if (isFailure(result)) this.pause(result, this.requestOffer);
+      } else if (isFailure(result) && result.code === 'IOException') this.backOff(result.message, from);
+      else if (isFailure(result)) this.pause(result, this.requestOffer);
       else if (result.mark.index < requirement.minIndex) this.pause(undefined, this.requestOffer);
       else this.begin(from, result);
     });
   };
 
+  /** Ends the attempt if it returns false. */
+  private hasRoom(): boolean {
+    const shortage = this.options.engine.checkRoom(this.offeredBytes);
+    if (shortage !== undefined) this.backOff(shortage);
+    return shortage === undefined;
+  }
+
   private begin(from: PeerId, offer: RaftSnapshotOffer): void {
-    const { disk, directory, engine, log } = this.options;
+    const { disk, directory, engine } = this.options;
+    this.offeredBytes = offer.lengthBytes;
+    if (!this.hasRoom()) return;
+    this.obstacle = undefined;
     let name = stateDirectoryName(offer.mark.index, offer.id);
     // A second repair may fetch the snapshot from which the present state was installed.
     for (let id = offer.id + 1; disk.exists(`${directory}/${name}`); id++)
@@ -144,8 +177,7 @@ export class RaftSnapshotFetcher implements StateTransfer {
       const file = disk.open(`${path}/${engine.fileName}`);
       this.download = { from, offer, path, name, file, hasher: new Blake3(), offset: 0, ...NOTHING };
     } catch (error) {
-      log.warn('the snapshot file could not be created', { error });
-      this.end(null);
+      this.abort(error as Error);
       return;
     }
     this.next(this.download);
@@ -269,8 +301,16 @@ export class RaftSnapshotFetcher implements StateTransfer {
 
   /** Discards the received data and fails the transfer. */
   private abort(error: Error): void {
-    this.options.log.warn('the received snapshot cannot be used', { error });
     this.discardDownload();
+    this.backOff(`the received snapshot cannot be used: ${error.message}`);
+  }
+
+  private backOff(reason: string, source?: PeerId): void {
+    const { clock, log } = this.options;
+    const count = this.failures.count + 1;
+    this.failures = { count, retryMs: clock.monotonicMs() + backoffDelayMs(BACKOFF, count) };
+    this.obstacle = { source, reason };
+    log.warn('snapshot transfer failed', { source, reason });
     this.end(null);
   }
 

@@ -239,7 +239,10 @@ test('a transfer whose write fails while it waits to request a chunk again does 
   assert.deepEqual(pair.heard, [null, MARK]);
 });
 
-for (const [side, maxCopies, source] of [['sourceEngine', 15, 1], ['engine', 1, undefined]] as const) {
+for (const [side, maxCopies, source] of [
+  ['sourceEngine', 15, 1],
+  ['engine', 1, undefined],
+] as const) {
   test(`a transfer backs off and says why while the ${source ? 'source' : 'receiver'} has no room`, () => {
     const pair = new Pair();
     let fetches = 0;

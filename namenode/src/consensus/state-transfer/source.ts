@@ -1,5 +1,5 @@
 import { crc32c } from '@rfs/base/checksum';
-import type { Timer } from '@rfs/base/env';
+import { PeriodicTask } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
@@ -42,12 +42,13 @@ export class RaftSnapshotSource {
   private snapshots: CachedSnapshot[] = [];
   private waiting: Waiter[] = [];
   private making = false;
-  private timer: Timer | null = null;
+  private readonly sweeper: PeriodicTask;
   private closed = false;
 
   /** Removes everything in the directory of the snapshots. */
   constructor(options: RaftSnapshotSourceOptions) {
     this.options = options;
+    this.sweeper = new PeriodicTask(options.clock, SWEEP_MS, () => this.sweep());
     options.engine.discard(options.directory);
   }
 
@@ -82,7 +83,7 @@ export class RaftSnapshotSource {
 
   close(): void {
     this.closed = true;
-    this.timer?.cancel();
+    this.sweeper.stop();
     this.revoke();
     this.respond(new Error('the namenode is stopping'));
   }
@@ -104,7 +105,7 @@ export class RaftSnapshotSource {
         this.respond(new Error('the copy must not be used'));
       } else {
         this.snapshots.push({ ...result, usedMs: result.madeMs, isRead: false });
-        this.timer ??= this.options.clock.setTimer(SWEEP_MS, this.sweep);
+        this.sweeper.start();
         this.respond(result.offer);
       }
     });
@@ -126,14 +127,13 @@ export class RaftSnapshotSource {
     if (this.waiting.length > 0 && !this.making) this.make();
   }
 
-  private readonly sweep = (): void => {
-    this.timer = null;
+  private sweep(): void {
     const nowMs = this.options.clock.monotonicMs();
     const old = this.snapshots.filter((copy) => nowMs - copy.usedMs >= keepMs(copy));
     this.snapshots = this.snapshots.filter((copy) => !old.includes(copy));
     for (const copy of old) this.drop(copy);
-    if (this.snapshots.length > 0) this.timer = this.options.clock.setTimer(SWEEP_MS, this.sweep);
-  };
+    if (this.snapshots.length === 0) this.sweeper.stop();
+  }
 
   private drop(copy: LocalRaftSnapshot): void {
     copy.release();

@@ -22,7 +22,8 @@ const ASSIGNMENT_FILE = NODE_METADATA_FILES.assignment;
 /** The content of the assignment file between the spare's removal and the deletion of its state. */
 const REMOVED = 'removed';
 /** The directory entries that hold a member's state of its group. */
-const GROUP_ENTRIES = /^(journal|checkpoint[-.].*|copies|integrity|block-map|store|state-.*|installed-state.*|monitoring\.json)$/;
+const GROUP_ENTRIES =
+  /^(journal|checkpoint[-.].*|copies|integrity|block-map|store|state-.*|installed-state.*|monitoring\.json)$/;
 const ANNOUNCE_MS = 1000;
 const ATTEMPTS_PER_LINE = 60;
 

@@ -48,8 +48,10 @@ export async function becomeSoleMember(
   const command = new LogCommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, safeMode);
   const journal = { disk, directory: join(directory, JOURNAL_DIRECTORY_NAME), clock, random: random.fork('restore') };
   const forced = await new Promise<ForceNewClusterResult>((resolve, reject) => {
-    forceNewCluster(journal, { node, command, checkpoint, discardFrom, backupMs: safeMode.restore?.backupMs }, (result) =>
-      result instanceof Error ? reject(result) : resolve(result),
+    forceNewCluster(
+      journal,
+      { node, command, checkpoint, discardFrom, backupMs: safeMode.restore?.backupMs },
+      (result) => (result instanceof Error ? reject(result) : resolve(result)),
     );
   });
   // The operator has chosen this state, whatever the other members thought of it.

@@ -28,7 +28,12 @@ export function traceUnappliedEntries(config: Config, env: OfflineCommandEnv, pr
 }
 
 /** Prints the entries of a stopped namenode from `from` on. Throws StartRefused unless they can be discarded. */
-export function listDiscardableEntries(config: Config, env: OfflineCommandEnv, from: LogIndex, print: PrintEntry): Promise<void> {
+export function listDiscardableEntries(
+  config: Config,
+  env: OfflineCommandEnv,
+  from: LogIndex,
+  print: PrintEntry,
+): Promise<void> {
   return withStoppedNamenode(config, env, async (lifecycle) => {
     const directories = await openExistingNameDirectories(config, env, lifecycle);
     // A trace that has crashed has left its copy behind.
@@ -59,7 +64,9 @@ function describeEntry({ index, kind, data }: LogEntry): string {
       .flat()
       .filter((value) => typeof value === 'string' && value.startsWith('/'))
       .map((path) => JSON.stringify(path));
-    return [index, new Date(header.timeMs).toJSON(), header.user || '-', COMMAND_NAMES.get(command), ...paths].join(' ');
+    return [index, new Date(header.timeMs).toJSON(), header.user || '-', COMMAND_NAMES.get(command), ...paths].join(
+      ' ',
+    );
   } catch (error) {
     return `${index} (cannot be decoded: ${(error as Error).message})`;
   }

@@ -91,7 +91,12 @@ test('a damaged store is given up only for an intact checkpoint from which the j
   const { first, store, exits, runAt } = soleNamenode(t, 3);
   const [env, target] = [{ disk, clock, log }, join(first, 'state-1-1')];
   const restore = (firstIndex: number, term: number) =>
-    restoreLocalCheckpoint(env, target, { firstIndex: firstIndex as LogIndex, lastIndex: 20 as LogIndex, term: () => term as Term }, DAMAGE);
+    restoreLocalCheckpoint(
+      env,
+      target,
+      { firstIndex: firstIndex as LogIndex, lastIndex: 20 as LogIndex, term: () => term as Term },
+      DAMAGE,
+    );
   await runAt(2);
   store.report(DAMAGE);
   assert.deepEqual(await runAt(20), [2, 'checkpoint-2']);

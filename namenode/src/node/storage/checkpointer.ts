@@ -1,12 +1,17 @@
 import { basename, dirname, join } from 'node:path';
-import type { Clock, Disk, Timer } from '@rfs/base/env';
+import { type Clock, type Disk, type PeriodicRun, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { StoreCorruption } from '@rfs/base/store';
 import type { RaftReplicator } from '../../consensus/replicator/index.js';
 import { LMDB_FILE, type ReplaceableLmdbStore } from '../../store/index.js';
 import { moveFileReplacing, statIfExists } from './directories/copy.js';
 import type { NameDirectories } from './directories/name-directories.js';
-import { commitLocalCheckpoint, localCheckpointFile, localCheckpointIndex, removeLocalCheckpoints } from './local-checkpoint.js';
+import {
+  commitLocalCheckpoint,
+  localCheckpointFile,
+  localCheckpointIndex,
+  removeLocalCheckpoints,
+} from './local-checkpoint.js';
 import { verifyInThread, withVerifiedCopy } from './verified-copy.js';
 
 const CHECK_MS = 1000;
@@ -37,7 +42,7 @@ export interface CheckpointerDeps {
  */
 export class Checkpointer {
   private readonly deps: CheckpointerDeps;
-  private readonly stop = new AbortController();
+  private readonly task: PeriodicTask;
   private redundantIndex: number;
   /** Undefined after the journal was released from the local checkpoint. */
   private localIndex: number | undefined;
@@ -45,13 +50,20 @@ export class Checkpointer {
   private pendingIndex = Number.POSITIVE_INFINITY;
   /** Why the local checkpoint that is due has not been written. */
   private failure: { readonly reason: string; readonly retryMs: number } | undefined;
-  private timer: Timer | undefined;
   private running: Promise<void> = Promise.resolve();
 
   constructor(deps: CheckpointerDeps) {
     this.deps = deps;
     this.redundantIndex = deps.directories.checkpointIndex;
     this.localIndex = localCheckpointIndex(deps.disk, deps.directories.first);
+    const run = ({ signal }: PeriodicRun): Promise<void> => {
+      this.running = this.writeDue(signal);
+      return this.running;
+    };
+    this.task = new PeriodicTask(deps.clock, CHECK_MS, run, {
+      backoff: { firstMs: CHECK_MS, maxMs: RETRY_MS },
+      onFailure: (error) => deps.log.warn('the checkpoints could not be maintained', { error }),
+    });
   }
 
   /** The log index of the oldest checkpoint; infinite without one. The journal must keep later entries. */
@@ -75,17 +87,13 @@ export class Checkpointer {
   }
 
   /** Abandons a running checkpoint, and waits until it no longer uses the store. */
-  close(): Promise<void> {
-    this.stop.abort();
-    this.timer?.cancel();
-    return this.running;
+  async close(): Promise<void> {
+    this.task.stop();
+    await Promise.allSettled([this.running]);
   }
 
   start(): void {
-    if (this.stop.signal.aborted) return;
-    this.timer = this.deps.clock.setTimer(CHECK_MS, () => {
-      this.running = this.writeDue(this.stop.signal).then(() => this.start());
-    });
+    this.task.start();
   }
 
   /** Writes the checkpoints that are due, or ends the process if the store must be rebuilt. Calls must not overlap. */
@@ -110,7 +118,10 @@ export class Checkpointer {
   }
 
   private get usableLocalIndex(): number | undefined {
-    const { localIndex: index, deps: { member } } = this;
+    const {
+      localIndex: index,
+      deps: { member },
+    } = this;
     return index !== undefined && index >= member.firstIndex - 1 && !member.hasOtherNamenode ? index : undefined;
   }
 
@@ -118,7 +129,8 @@ export class Checkpointer {
     const { directories, store, member, dueAfterEntries, journalBytes, log } = this.deps;
     const index = member.appliedIndex;
     const isDue =
-      index - this.redundantIndex >= dueAfterEntries || member.appliedBytesAfter(this.redundantIndex) >= journalBytes.max / 4;
+      index - this.redundantIndex >= dueAfterEntries ||
+      member.appliedBytesAfter(this.redundantIndex) >= journalBytes.max / 4;
     if (directories.redundant.length === 0 || !isDue) return;
     const source = store.directory;
     for (const directory of directories.redundant) {
@@ -150,7 +162,8 @@ export class Checkpointer {
       this.failure = reason === undefined ? undefined : { reason, retryMs };
     }
     // The old checkpoint is given up before the journal behind it blocks the changes of users.
-    const isInTheWay = directories.reserve.isLow || member.appliedBytesAfter(this.localIndex ?? 0) >= journalBytes.max / 2;
+    const isInTheWay =
+      directories.reserve.isLow || member.appliedBytesAfter(this.localIndex ?? 0) >= journalBytes.max / 2;
     if (this.failure !== undefined && (isInTheWay || !this.canRebuild)) await this.dropLocal();
   }
 

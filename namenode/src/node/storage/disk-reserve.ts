@@ -1,5 +1,5 @@
 import type { DiskSpace } from '@rfs/base/disk';
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { formatBytes } from '@rfs/base/text';
@@ -35,13 +35,14 @@ export class SuperuserDiskReserve {
   private claimedBytes = 0;
   private readonly deps: SuperuserDiskReserveDeps;
   private readonly wantedBytes: number;
-  private timer: Timer | undefined;
-  private isClosed = false;
+  private readonly task: PeriodicTask;
 
   /** @param wantedBytes dfs.namenode.resource.du.reserved */
   constructor(deps: SuperuserDiskReserveDeps, wantedBytes: number) {
     this.deps = deps;
     this.wantedBytes = wantedBytes;
+    const intervalMs = () => (this.availableBytes < NEAR * this.reserveBytes ? CHECK_MS / 10 : CHECK_MS);
+    this.task = new PeriodicTask(deps.clock, intervalMs, () => this.check());
   }
 
   /** True if only the reserve is left, or if the store has had to postpone a flush. */
@@ -73,40 +74,41 @@ export class SuperuserDiskReserve {
    * Checks the disk now and then periodically. Only one check runs at a time, so a hung disk blocks only one thread.
    */
   async start(): Promise<void> {
-    const { clock, measure, logger } = this.deps;
-    const space = await measure().catch((error) => logger.warn('the free space of the disk cannot be read', { error }));
-    if (this.isClosed) return;
-    const isNear = space !== undefined && this.evaluate(space.totalBytes, space.availableBytes);
-    this.timer = clock.setTimer(isNear ? CHECK_MS / 10 : CHECK_MS, () => void this.start());
+    this.task.start();
+    await this.check();
   }
 
   close(): void {
-    this.isClosed = true;
-    this.timer?.cancel();
+    this.task.stop();
+  }
+
+  private async check(): Promise<void> {
+    const { measure, logger } = this.deps;
+    const space = await measure().catch((error) => logger.warn('the free space of the disk cannot be read', { error }));
+    if (space !== undefined && this.task.isStarted) this.evaluate(space);
   }
 
   private get reserveBytes(): number {
     return Math.min(this.wantedBytes, this.totalBytes * MAX_SHARE);
   }
 
-  /** Returns true when the reserve may be reached soon. */
-  private evaluate(totalBytes: number, availableBytes: number): boolean {
+  private evaluate({ totalBytes, availableBytes }: DiskSpace): void {
     const { logger } = this.deps;
     this.totalBytes = totalBytes;
     this.availableBytes = availableBytes;
     const { reserveBytes, store } = this;
     // The journal cannot use the store's free pages, so they replace only half of the reserve.
     const isLow =
-      store?.isDiskFull === true || (availableBytes < reserveBytes && availableBytes + Math.min(store?.space.reusableBytes ?? 0, reserveBytes / 2) < reserveBytes);
+      store?.isDiskFull === true ||
+      (availableBytes < reserveBytes &&
+        availableBytes + Math.min(store?.space.reusableBytes ?? 0, reserveBytes / 2) < reserveBytes);
     if (isLow !== this.isLow) {
       const text =
         'Resources are low on the namenode: its disk is nearly full, so only superusers can make changes. Add space, or delete files';
       this.refusal = isLow ? wrapAsRetriable(failure('SafeModeException', text)) : undefined;
-      if (isLow)
-        logger.warn('the disk is nearly full', { availableBytes, reserveBytes });
+      if (isLow) logger.warn('the disk is nearly full', { availableBytes, reserveBytes });
       else logger.info('the disk has free space again', { availableBytes });
       this.onChange();
     }
-    return availableBytes < NEAR * reserveBytes;
   }
 }

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, type PeriodicRun, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
 import type { StateMachine } from '../../namespace/index.js';
@@ -20,9 +20,7 @@ export class JournalTrimmer {
   private readonly machine: StateMachine;
   private readonly compactBelow: (index: number) => void;
   private readonly clock: Clock;
-  private readonly log: Logger;
-  private readonly intervalMs: number;
-  private timer: Timer | null = null;
+  private readonly task: PeriodicTask;
   private last: DurableStorePosition;
 
   /** @param intervalMs how often the store is made durable, so that the journal can be truncated */
@@ -38,8 +36,9 @@ export class JournalTrimmer {
     this.machine = machine;
     this.compactBelow = compactBelow;
     this.clock = clock;
-    this.log = log;
-    this.intervalMs = intervalMs;
+    this.task = new PeriodicTask(clock, intervalMs, (run) => this.flush(run), {
+      onFailure: (error) => log.error('the store could not be flushed; the journal is kept', { error }),
+    });
     this.last = { storedIndex: 0, storedMs: clock.nowMs() };
   }
 
@@ -48,39 +47,31 @@ export class JournalTrimmer {
   }
 
   start(): void {
-    this.timer = this.clock.setTimer(this.intervalMs, () => this.flush());
+    this.task.start();
   }
 
   close(): void {
-    this.timer?.cancel();
-    this.timer = null;
+    this.task.stop();
   }
 
   /** Makes the store durable now, and then truncates the journal. */
   save(done: (error: Error | null) => void): void {
     const index = this.machine.appliedIndex;
     this.store.whenDurable((error) => {
-      if (error === null && this.timer !== null && index >= this.last.storedIndex) {
-        this.last = { storedIndex: index, storedMs: this.clock.nowMs() };
-        this.compactBelow(index + 1);
-      }
+      if (error === null && this.task.isStarted && index >= this.last.storedIndex) this.trim(index);
       done(error);
     });
   }
 
-  private flush(): void {
-    if (this.machine.appliedIndex === this.last.storedIndex) {
-      this.last = { ...this.last, storedMs: this.clock.nowMs() };
-      // A new checkpoint may have released entries.
-      this.compactBelow(this.last.storedIndex + 1);
-      this.start();
-      return;
-    }
-    this.save((error) => {
-      if (this.timer === null) return;
-      if (error !== null) this.log.error('the store could not be flushed; the journal is kept', { error });
-      this.start();
-    });
+  /** Also trims an idle journal, because a new checkpoint may have released entries. */
+  private flush(run: PeriodicRun): void {
+    if (this.machine.appliedIndex === this.last.storedIndex) this.trim(this.last.storedIndex);
+    else this.save(run.defer());
+  }
+
+  private trim(storedIndex: number): void {
+    this.last = { storedIndex, storedMs: this.clock.nowMs() };
+    this.compactBelow(storedIndex + 1);
   }
 }
 

@@ -31,7 +31,12 @@ export function localCheckpointFile(nameDirectory: string, index: number): strin
 }
 
 /** Makes a durable file the checkpoint. The previous one is removed only when the new name is durable. */
-export async function commitLocalCheckpoint(disk: Disk, nameDirectory: string, file: string, index: number): Promise<void> {
+export async function commitLocalCheckpoint(
+  disk: Disk,
+  nameDirectory: string,
+  file: string,
+  index: number,
+): Promise<void> {
   makeDurableDirectory(disk, pathOf(nameDirectory, index));
   await moveFileReplacing(file, localCheckpointFile(nameDirectory, index));
   await removeLocalCheckpoints(disk, nameDirectory, index);
@@ -41,7 +46,8 @@ export async function commitLocalCheckpoint(disk: Disk, nameDirectory: string, f
 export async function removeLocalCheckpoints(disk: Disk, nameDirectory: string, kept = 0): Promise<void> {
   for (const name of disk.list(nameDirectory)) {
     const path = join(nameDirectory, name);
-    if ((NAME.test(name) || name === CHECKPOINT_STAGING_DIRECTORY) && path !== pathOf(nameDirectory, kept)) await removeDirectory(path);
+    if ((NAME.test(name) || name === CHECKPOINT_STAGING_DIRECTORY) && path !== pathOf(nameDirectory, kept))
+      await removeDirectory(path);
   }
 }
 
@@ -68,7 +74,10 @@ export async function restoreLocalCheckpoint(
     });
     if (!journalHasEntry(journal, position)) throw refusal(`${path} does not belong to the journal`);
   }
-  env.log.error('the store is damaged, and is rebuilt from the journal', { finding: damage.finding, checkpoint: index });
+  env.log.error('the store is damaged, and is rebuilt from the journal', {
+    finding: damage.finding,
+    checkpoint: index,
+  });
   await quarantineDamagedFiles(env, nameDirectory, [basename(storeDirectory)]);
   await (index > 0 ? replaceDirectory(path, [LMDB_FILE], storeDirectory) : createLmdbStore(env.disk, storeDirectory));
 }

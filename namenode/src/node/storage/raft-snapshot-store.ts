@@ -4,8 +4,8 @@ import { PreloadedNamespaceState, type StateMachine } from '../../namespace/inde
 import { discardLmdbStore, LMDB_FILE, openLmdbStore, type ReplaceableLmdbStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
 import type { NameDirectories } from './directories/name-directories.js';
-import { callbackToPromise } from './journal-trimmer.js';
 import { forEachRedundantDirectory } from './directories/redundant-disk.js';
+import { callbackToPromise } from './journal-trimmer.js';
 import { readClosedStoreLogPosition } from './store-check.js';
 
 /** The LMDB store under the namespace, as the code that installs snapshots uses it. */

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
@@ -71,7 +71,7 @@ export class RemoteStoreApplier implements LogApplier {
   private isJumping = false;
   /** The journal was reset to this index, and the replicator waits until the state has reached it. */
   private reset: { readonly index: LogIndex; readonly done: () => void } | undefined;
-  private timer: Timer | undefined;
+  private watcher: PeriodicTask | undefined;
   private isClosed = false;
   private loggedError = false;
 
@@ -112,13 +112,14 @@ export class RemoteStoreApplier implements LogApplier {
       clusterId: () => machine.groupId,
       isLeader: () => replicator.leader !== 0 && replicator.leader === replicator.self,
     });
-    this.watch();
+    this.watcher = new PeriodicTask(this.deps.clock, PAUSE_MS, () => this.watch());
+    this.watcher.runNow();
     if (!this.isVerified) this.verifyWithLeader(replicator);
   }
 
   close(): void {
     this.isClosed = true;
-    this.timer?.cancel();
+    this.watcher?.stop();
   }
 
   applyBatch(entries: readonly LogEntry[], results: unknown[]): void {
@@ -222,8 +223,7 @@ export class RemoteStoreApplier implements LogApplier {
   }
 
   private watch(): void {
-    const { store, clock, log, fatal } = this.deps;
-    this.timer = clock.setTimer(PAUSE_MS, () => this.watch());
+    const { store, log, fatal } = this.deps;
     const reason = store.error?.message;
     if (reason !== undefined && !this.loggedError) log.warn('the remote store is not available', { reason });
     if (reason === undefined && this.loggedError) log.info('the remote store is available again');

@@ -94,6 +94,5 @@ test('a flipped bit in the structure of a page is found, or changes no row', asy
     }
   }
   assert.ok(found > 40, `${found} were found`);
-  for (const length of [0, 100, 3 * pageBytes])
-    assert.ok(check(intact.subarray(0, length)) instanceof StoreCorruption);
+  for (const length of [0, 100, 3 * pageBytes]) assert.ok(check(intact.subarray(0, length)) instanceof StoreCorruption);
 });

@@ -64,11 +64,7 @@ function* checkRows(pages: PageWalker): Steps {
   let difference = 0;
   yield* pages.tree(Meta.ROW_TREE, (key, value, { from, to }) => {
     if (!isRowChecksumValid(key, value)) throw damagedRowError(key);
-    if (
-      (previous && previous.compare(key) >= 0) ||
-      (from && from.compare(key) > 0) ||
-      (to && to.compare(key) <= 0)
-    )
+    if ((previous && previous.compare(key) >= 0) || (from && from.compare(key) > 0) || (to && to.compare(key) <= 0))
       throw damagedRowError(key, 'is out of order');
     if (previous === undefined && key.equals(STORE_DIGEST_KEY))
       difference = readRowChecksum(verifyAndStripRowChecksum(key, value));

@@ -1,9 +1,9 @@
-// Loaded with --import, this gives a namenode a bug: the process dies when it applies an entry with the path /fatal.
+// Loaded with --import, this gives rfs a bug: the process dies when it applies an entry with the path /fatal. The program
+// is a bundle, so the bug is planted in the function with which it decodes strings.
 
-import { StateMachine } from '@rfs/namenode/namespace';
-
-const { applyBatch } = StateMachine.prototype;
-StateMachine.prototype.applyBatch = function (entries, results) {
-  if (entries.some(({ data }) => Buffer.from(data).includes('/fatal'))) process.kill(process.pid, 'SIGKILL');
-  applyBatch.call(this, entries, results);
+const { utf8Slice } = Buffer.prototype;
+Buffer.prototype.utf8Slice = function (...range: number[]): string {
+  const text = utf8Slice.apply(this, range);
+  if (text === '/fatal' && new Error().stack?.includes('applyEntry')) process.kill(process.pid, 'SIGKILL');
+  return text;
 };

@@ -18,7 +18,10 @@ for (const count of ['1', '3']) {
     assert.notEqual(await chosen.caller.mkdirs('/fatal'), 'done');
     await chosen.process!.ended;
     chosen.start(WITH_BUG);
-    await until('a majority has crashed', () => 2 * members.filter(({ process }) => process!.isGone).length > members.length);
+    await until(
+      'a majority has crashed',
+      () => 2 * members.filter(({ process }) => process!.isGone).length > members.length,
+    );
     for (const member of members) await member.stop('SIGKILL');
 
     const restore = (...words: string[]) =>
@@ -37,7 +40,10 @@ for (const count of ['1', '3']) {
         if (name !== 'cluster-secret') rmSync(join(nameDirectory, name), { recursive: true });
     }
     for (const member of members) await member.start(WITH_BUG).rpc();
-    await until('all members have joined', async () => JSON.parse(await rfs('haadmin -status --json')).members.length === members.length);
+    await until(
+      'all members have joined',
+      async () => JSON.parse(await rfs('haadmin -status --json')).members.length === members.length,
+    );
     await untilHealthy();
     await rfs('dfsadmin -safemode forceExit');
     await rfs('fs -mkdir /later');

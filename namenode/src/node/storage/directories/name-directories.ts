@@ -1,7 +1,14 @@
 import { join, resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
-import { diskSpace, hasErrorCode, lockDirectory, makeDurableDirectory, setPermissions, writePrivateFile } from '@rfs/base/disk';
-import type { Disk, Timer } from '@rfs/base/env';
+import {
+  diskSpace,
+  hasErrorCode,
+  lockDirectory,
+  makeDurableDirectory,
+  setPermissions,
+  writePrivateFile,
+} from '@rfs/base/disk';
+import { type Disk, PeriodicTask } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { OfflineCommandEnv } from '../../env.js';
@@ -38,12 +45,8 @@ export class NameDirectories implements RedundantNameDirectories {
   readonly reserve: SuperuserDiskReserve;
   private readonly config: Config;
   private readonly env: OfflineCommandEnv;
-  /**
-   * The directories with a probe in flight. They are not probed again, because each probe of a hung disk blocks a
-   * thread.
-   */
-  private readonly probing = new Set<string>();
-  private timer: Timer | undefined;
+  /** One task for each directory, so that a hung disk blocks one thread and delays no other probe. */
+  private readonly probes = new Map<string, PeriodicTask>();
 
   constructor(
     first: string,
@@ -57,7 +60,10 @@ export class NameDirectories implements RedundantNameDirectories {
     this.checkpointIndex = checkpointIndex;
     this.config = config;
     this.env = env;
-    this.reserve = new SuperuserDiskReserve({ clock: env.clock, logger: env.log, measure: () => diskSpace(first) }, config.get(options.reservedDiskBytes));
+    this.reserve = new SuperuserDiskReserve(
+      { clock: env.clock, logger: env.log, measure: () => diskSpace(first) },
+      config.get(options.reservedDiskBytes),
+    );
     this.disk = redundant.length === 0 ? env.disk : new RedundantDisk(env.disk, this);
   }
 
@@ -81,6 +87,7 @@ export class NameDirectories implements RedundantNameDirectories {
     if (!this.redundant.includes(directory)) return;
     const { log } = this.env;
     this.redundant = this.redundant.filter((redundantDirectory) => redundantDirectory !== directory);
+    this.probes.get(directory)?.stop();
     this.failed = [...this.failed, directory];
     log.error('a name directory has failed; repair it and restart this node to restore it', { directory, error });
     try {
@@ -95,33 +102,26 @@ export class NameDirectories implements RedundantNameDirectories {
   /** Called when the journal is open and the small files are written. */
   start(): void {
     this.copyFiles();
-    this.watch();
-  }
-
-  /** Checks for directories that have disappeared, as long as there is a redundant name directory. */
-  private watch(): void {
     if (this.redundant.length === 0) return;
-    this.timer = this.env.clock.setTimer(PROBE_MS, () => {
-      for (const directory of this.working) if (!this.probing.has(directory)) this.probe(directory);
-      this.watch();
-    });
+    for (const directory of this.working) this.probes.set(directory, this.probeOf(directory).start());
   }
 
-  private probe(directory: string): void {
-    this.probing.add(directory);
-    this.env.disk.syncDirectory(join(directory, JOURNAL_DIRECTORY_NAME), (error) => {
-      this.probing.delete(directory);
-      if (this.timer === undefined || error === null || hasErrorCode(error, 'EMFILE') || hasErrorCode(error, 'ENFILE'))
-        return;
-      if (directory === this.first) this.env.fatal(error);
-      else this.fail(directory, error);
+  /** Checks that a directory has not disappeared. */
+  private probeOf(directory: string): PeriodicTask {
+    const { clock, disk, fatal } = this.env;
+    const journal = join(directory, JOURNAL_DIRECTORY_NAME);
+    return new PeriodicTask(clock, PROBE_MS, (run) => disk.syncDirectory(journal, run.defer()), {
+      onFailure: (error) => {
+        if (hasErrorCode(error, 'EMFILE') || hasErrorCode(error, 'ENFILE')) return;
+        if (directory === this.first) fatal(error);
+        else this.fail(directory, error);
+      },
     });
   }
 
   close(): void {
     this.reserve.close();
-    this.timer?.cancel();
-    this.timer = undefined;
+    for (const probe of this.probes.values()) probe.stop();
   }
 }
 

@@ -22,7 +22,9 @@ export function storeIntegrityFindings(
     );
   });
   const uncopied = known.flatMap(({ name, copyProblem }) =>
-    copyProblem === undefined ? [] : adviceFinding(`${name} ${copyProblem}.`, 'Check the disk of its first name directory, and add space.'),
+    copyProblem === undefined
+      ? []
+      : adviceFinding(`${name} ${copyProblem}.`, 'Check the disk of its first name directory, and add space.'),
   );
   const verified = times.length === 0 ? [] : [okFinding(`Journal and store were last verified: ${times.join(', ')}.`)];
   return [...verified, ...uncached, ...uncopied];
