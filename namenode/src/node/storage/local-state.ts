@@ -170,7 +170,7 @@ function startCheckpointer(
 
 /** Opens the namespace in LMDB, in the node's own directory. */
 export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeState> {
-  const { config, env, listener, directories } = deps;
+  const { env, listener, directories } = deps;
   let storeDirectory = await openStateDirectory(env.disk, directories.first, env);
   beginWarmUp(join(storeDirectory, LMDB_FILE), deps);
   const { store, machine } = await openChecked(storeDirectory, deps);

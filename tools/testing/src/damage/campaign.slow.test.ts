@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { pause, type Random } from '@rfs/base/env';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { checkLmdbFile } from '@rfs/namenode/store';
 import { RFS_PROGRAM_PATH, resumeProcess, suspendProcess, until } from '../cluster/index.js';
 import { type CorruptibleMember, flipBit, startCorruptibleMembers } from './members.fixture.js';
 
-const ROUNDS = 100;
+const ROUNDS = Number(process.env.DAMAGE_ROUNDS ?? 100);
 const LIMIT_MS = 20 * 60_000;
 const SEED = process.env.DAMAGE_SEED ?? '1';
 /** Rows reach the disk soon, and the journal has several segments but does not begin with the first entry. */
@@ -18,9 +18,12 @@ const SETTINGS = [
   'journal.segment.bytes=64k',
   'journal.retained.bytes=256k',
 ].flatMap((setting) => ['-D', `rfs.${setting}`]);
+/** Checkpoints are frequent, and safe mode ends with the datanode's report. */
+const SOLE_SETTINGS = ['-D', 'rfs.journal.retained.bytes=0', '-D', 'dfs.namenode.safemode.extension=0'];
 /** The first that matches a member's log is the outcome of a round. */
 const OUTCOMES = [
   ['joined with a new journal', /the journal is damaged/],
+  ['rebuilt its store', /rebuilt from the journal/],
   ['fetched a store', /store of \S+ is damaged|differs from that of/],
   ['settled its last write', /has lost a write/],
   ['overwritten or unused', /(?:)/],
@@ -43,24 +46,30 @@ function usedInStore(path: string, random: Random): number {
   }
 }
 
-/** Returns the place, for messages. */
-function damage(victim: CorruptibleMember, random: Random): string {
+/** Returns the place, for messages. The newest entries of a sole namenode have no second copy, so its journal is spared. */
+function damage(victim: CorruptibleMember, random: Random, isSole: boolean): string {
   const { segments, storeFile } = victim;
-  const kind = random.below(4);
+  const kind = random.below(isSole ? 2 : 4);
   const path = kind < 2 ? storeFile : segments.at(kind === 2 ? -1 : random.below(segments.length))!;
   const end = readFileSync(path).findLastIndex((byte) => byte !== 0) + 1;
-  if (end === 0) return damage(victim, random);
+  if (end === 0) return damage(victim, random, isSole);
   const position = kind < 2 ? usedInStore(path, random) : end - 1 - random.below(kind === 2 ? 100 : end);
   flipBit(path, position, random.below(8));
   return `byte ${position} of ${path}`;
 }
 
-test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})`, async (t) => {
+for (const size of [3, 1])
+  test(`random damage on one member of ${size} under load loses nothing (DAMAGE_SEED=${SEED})`, (t) =>
+    campaign(t, size));
+
+async function campaign(t: TestContext, size: number): Promise<void> {
+  const isSole = size === 1;
   const { members, rfs, untilHealthy, replicaCount } = await startCorruptibleMembers(
     t,
     '--namenodes',
-    '3',
+    `${size}`,
     ...SETTINGS,
+    ...(isSole ? SOLE_SETTINGS : []),
   );
   const [random, loadRandom] = [seededRandom(SEED), seededRandom(SEED).fork('load')];
   const counts: Record<string, number> = {};
@@ -69,6 +78,8 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
   };
   const acknowledged: string[] = [];
   let serial = 0;
+  /** A sole namenode fails the calls that need a damaged row, until it exits. */
+  const allowDamage = (error: Error): void => assert.ok(isSole && /is damaged/.test(error.message), error);
   /** Writes and reads through all members, and restarts one that has exited, as a supervisor does. */
   const load = async (stop: AbortSignal, victim: CorruptibleMember): Promise<void> => {
     for (; !stop.aborted; await pause(systemClock, 10)) {
@@ -76,10 +87,13 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
       const entry = `${loadRandom.uint32()}-${serial++}`;
       const outcome = await caller
         .makeFile(`/load/${entry}`)
-        .catch((error) => assert.match(error.message, /^(Standby|ObserverRetryOnActive|Retriable|SafeMode)Exception/));
+        .catch(
+          (error) =>
+            /^(Standby|ObserverRetryOnActive|Retriable|SafeMode)Exception/.test(error.message) || allowDamage(error),
+        );
       if (outcome === 'done') acknowledged.push(entry);
       const known = acknowledged.length === 0 ? '/' : `/load/${acknowledged[loadRandom.below(acknowledged.length)]}`;
-      assert.notEqual(await caller.exists(known), false, `${name} denies ${known}`);
+      assert.notEqual(await caller.exists(known).catch(allowDamage), false, `${name} denies ${known}`);
       if (!isSupervised || !victim.process?.isGone) continue;
       t.diagnostic(`${victim.name} has exited: ${victim.process.log.slice(-1500)}`);
       count('exits of a process');
@@ -104,7 +118,7 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
     await rfs(`fs -put ${RFS_PROGRAM_PATH} /file${round}`);
     if (signal === 'SIGSTOP') suspendProcess(victim.pid);
     else await victim.stop(signal);
-    const place = `round ${round}, ${signal}, ${damage(victim, random)}`;
+    const place = `round ${round}, ${signal}, ${damage(victim, random, isSole)}`;
     victim.process!.log = '';
     if (signal === 'SIGSTOP') resumeProcess(victim.pid);
     else victim.start();
@@ -113,6 +127,14 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
     await Promise.all([loading, untilHealthy().finally(() => stop.abort())]).catch((cause) =>
       assert.fail(`${place}: ${cause.message}`),
     );
+    let { log } = victim.process!;
+    if (isSole && signal === 'SIGSTOP') {
+      // A scrub does not read the list of free pages. Damage there would otherwise end the process in a later round.
+      await victim.stop();
+      await victim.start().rpc();
+      log += victim.process!.log;
+    }
+    if (isSole) await rfs('dfsadmin -safemode wait');
     for (const { caller, name } of members) {
       const names = new Set(await caller.names('/load'));
       assert.deepEqual(
@@ -123,12 +145,12 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
     }
     assert.equal(replicaCount(), round, place);
     assert.equal(await rfs('fs -cat /file*'), readFileSync(RFS_PROGRAM_PATH, 'utf8').repeat(round), place);
-    const [outcome] = OUTCOMES.find(([, text]) => text.test(victim.process!.log))!;
+    const [outcome] = OUTCOMES.find(([, text]) => text.test(log))!;
     count(outcome);
     process.stdout.write(`${place}: ${outcome}\n`);
   }
   t.diagnostic(`${JSON.stringify(counts)}; ${acknowledged.length} acknowledged files`);
-});
+}
 
 test('damage in any other file of a member is harmless, or the start is refused with the name of the file', async (t) => {
   const { byRole, rfs, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', '3');
