@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import type { StoreWriter } from '@rfs/base/store';
+import { StoreCorruption, type StoreWriter } from '@rfs/base/store';
 import { STORAGE_SETTINGS_XATTR } from '@rfs/protocol/attributes';
 import {
   type DatanodeRegistrationProto,
@@ -174,4 +174,23 @@ test("a leader whose lease has lapsed stays the active one, since Apache's datan
   const registration = { datanodeID, storageInfo: {} } as DatanodeRegistrationProto;
   const response = leader.services.datanodes.heartbeat({ registration, ...lists }, '10.0.0.1');
   assert.equal(isFailure(response) ? response : response.haStatus.state, NNHAStatusHeartbeatProto_State.ACTIVE);
+});
+
+test('a heartbeat succeeds while the row of the trial is damaged, and does not finalize the trial', (t) => {
+  const { group } = adopted();
+  const { blocks, machine, services } = group.node(1);
+  const { uuid } = new TestDatanode(blocks, group.clock);
+  const registration = { datanodeID: { datanodeUuid: uuid, xferPort: 9866 } };
+  const request = {
+    registration,
+    reports: [],
+    rfsDigests: [],
+    slowPeers: [],
+    slowDisks: [],
+  } as unknown as HeartbeatRequestProto;
+  t.mock.method(machine.tree.store, 'get', () => {
+    throw new StoreCorruption('a row has a wrong checksum');
+  });
+  const response = services.datanodes.service.heartbeat(request, '10.0.0.1');
+  assert.ok(!isFailure(response) && response.rollingUpgradeStatusV2 === undefined);
 });

@@ -1,5 +1,6 @@
-import { rmSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { removeMatchingFiles } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import { until } from '../cluster/index.js';
 import { CrashTolerantNamenodeClient } from '../load/index.js';
@@ -12,6 +13,8 @@ import { CRASH_WORKLOAD_DIRECTORY } from './recording.js';
 
 /** Changes that each start of a namenode must accept. */
 const AFTER = 5;
+/** The store and the checkpoint must each suffice, so most images also lose one of them. */
+const LOSSES = [undefined, /^store$/, /^checkpoint-/];
 
 /** What is checked in the images. */
 export interface CrashImageCheckContext {
@@ -32,6 +35,8 @@ export async function checkCrashImage(
   subject: CrashImageCheckContext,
 ): Promise<string[]> {
   writeCrashImage(path, disk.root, random, randomPowerLossModel(random));
+  const lost = LOSSES[random.below(LOSSES.length)];
+  if (lost !== undefined && existsSync(join(path, 'name'))) await removeMatchingFiles(join(path, 'name'), lost);
   const wrong = await checkLife(join(path, 'name'), disk.offset, subject, 'first');
   if (wrong.length === 0) wrong.push(...(await checkLife(join(path, 'name'), disk.offset, subject, 'second')));
   if (wrong.length === 0) rmSync(path, { recursive: true });

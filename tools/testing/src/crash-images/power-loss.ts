@@ -25,6 +25,7 @@ type Forgets = (path: string) => boolean;
 const PLANTED: readonly (readonly [string, Forgets])[] = [
   ['syncs of the journal do nothing', (path) => path.startsWith('name/journal/')],
   ['syncs of the store do nothing', (path) => path.startsWith('name/store/')],
+  ['syncs of checkpoints do nothing', (path) => path.startsWith('name/checkpoint')],
   ['syncs of directories do nothing', (path) => /^(name(\/journal|\/store)?)?$/.test(path)],
 ];
 /** A planted bug must be found within this many images. */
