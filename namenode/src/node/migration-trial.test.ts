@@ -191,6 +191,6 @@ test('a heartbeat succeeds while the row of the trial is damaged, and does not f
   t.mock.method(machine.tree.store, 'get', () => {
     throw new StoreCorruption('a row has a wrong checksum');
   });
-  const response = services.datanodes.service.heartbeat(request, '10.0.0.1');
+  const response = services.datanodes.heartbeat(request, '10.0.0.1');
   assert.ok(!isFailure(response) && response.rollingUpgradeStatusV2 === undefined);
 });
