@@ -5,7 +5,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
-import type { IntegrityHistory, IntegrityHistoryStore } from '../consensus/integrity/index.js';
+import type { IntegrityHistoryStore } from '../consensus/integrity/index.js';
 import {
   type ConflictingGroupMonitor,
   HaTransitions,
@@ -47,7 +47,7 @@ export interface RaftMemberDeps {
   readonly directories: NameDirectories;
   readonly history: IntegrityHistoryStore;
   /** Absent on a journal node. */
-  readonly state?: MemberState;
+  readonly state?: MemberState & { readonly sizes?: MemberDeps['details'] };
   readonly observer: ReplicationObserver;
   /** True if this node creates a new cluster when its directory is empty. */
   readonly bootstraps: boolean;
@@ -100,7 +100,6 @@ export async function openRaftMember(
       }),
     (opened) => opened.close(),
   );
-  const canRejoin = nodeConfig.contacts.length > 0;
   let newClusterId = '';
   const deps: MemberDeps = {
     ...env,
@@ -141,9 +140,8 @@ export async function openRaftMember(
       },
     },
     versions,
-    canRejoin,
     scrubIntervalMs: config.get(options.scrubIntervalMs),
-    certificateExpiryMs: () => firstCertificateExpiryMs(env.certificates),
+    details: () => ({ ...state?.sizes?.(), certificateExpiryMs: firstCertificateExpiryMs(env.certificates) }),
   };
   const assembled: AssembledMember = await lifecycle.open(
     'member',
@@ -152,7 +150,7 @@ export async function openRaftMember(
   );
   const { replicator, group, membershipManager, integrity } = assembled;
   checkOwnJournal(replicator, nodeConfig, directory);
-  if (canRejoin) checkJournalOfGroup(replicator, history.current, directories.journal);
+  if (nodeConfig.contacts.length > 0) checkSoleVoterJournalIntact(replicator, directories.journal);
   replicator.watch(() => links.follow(group.roster));
   replicator.watch(leaderLogger(replicator, log, env.roleChanged));
   const member = {
@@ -168,14 +166,6 @@ export async function openRaftMember(
   lifecycle.add('rival monitor', () => rivals.close());
   integrity.start();
   return { ...member, rivals };
-}
-
-/** Throws JournalCorruption if a node with other members in its configuration must not use its journal. */
-function checkJournalOfGroup(replicator: RaftReplicator, history: IntegrityHistory, directory: string): void {
-  checkSoleVoterJournalIntact(replicator, directory);
-  if (replicator.isSoleVoter) return;
-  // A member that has crashed on an old segment, which it read for another member, would do so again.
-  if (history.isDamaged || history.unexplainedCrashes > 0) Array.from(replicator.scrubJournal());
 }
 
 /**

@@ -9,7 +9,7 @@ export { openDataProcess } from './data-process/launcher.js';
 export type { NamenodeEnv, OfflineCommandEnv } from './env.js';
 export type { FeatureOpenContext, FeatureStartContext, NamenodeFeature, StartedFeature } from './feature.js';
 export { startJournalNode } from './journal-node.js';
-export { assembleMember, type StateReplication } from './member.js';
+export { type AssembledMember, assembleMember, type StateReplication } from './member.js';
 export { checkFeatureSettings, missingFeatureRouteRefusal } from './missing-features.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { nodeConfigOf } from './node-config.js';

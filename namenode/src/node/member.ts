@@ -25,7 +25,8 @@ import {
   type RaftSnapshotStore,
   type RaftSnapshotTransport,
 } from '../consensus/state-transfer/index.js';
-import type { IntegrityReportProto } from '../generated/raft.js';
+import type { IntegrityReportProto, MemberIntegrityProto } from '../generated/raft.js';
+import { ScanProgress } from './scan-progress.js';
 
 /** How the log reaches a member's state. */
 export interface StateReplication {
@@ -40,7 +41,7 @@ export interface StateReplication {
 }
 
 /** What a namenode has, and a journal node lacks. */
-export interface MemberState extends Pick<IntegrityMonitoredState, 'store' | 'sizes'> {
+export interface MemberState extends Pick<IntegrityMonitoredState, 'store' | 'persist'> {
   readonly machine: { readonly appliedIndex: number; readonly groupId: string };
   readonly blocks: Pick<BlockManager, 'parityScan' | 'suspendsDeletions'>;
   readonly replication: StateReplication;
@@ -63,11 +64,9 @@ export interface MemberDeps {
   readonly snapshots: RaftSnapshotTransport & Pick<RaftSnapshotClient, 'journalStart'>;
   readonly raft: Pick<ReplicatorOptions, 'observer' | 'limits' | 'alone' | 'identity' | 'context'>;
   readonly versions: MemberLogVersions;
-  /** True if a restart of this member replaces a damaged journal. */
-  readonly canRejoin: boolean;
   readonly scrubIntervalMs: number;
-  /** When the first of this member's certificates expires, in ms since 1970. */
-  readonly certificateExpiryMs: () => number | undefined;
+  /** What the status of this member shows beside its integrity. */
+  readonly details: () => Partial<MemberIntegrityProto>;
 }
 
 /** The components of a member that need no ports. */
@@ -82,6 +81,8 @@ export interface AssembledMember {
   readonly clusterId: () => string;
   /** The progress of fetching a Raft snapshot from another member, from 0 to 1; undefined unless a fetch is running. */
   readonly fetched: () => number | undefined;
+  /** Takes the report of another member. */
+  readonly onReport: (report: IntegrityReportProto) => void;
   readonly close: (done: () => void) => void;
 }
 
@@ -121,15 +122,23 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
     group,
     state: state && {
       ...state,
-      parityScan: state.blocks.parityScan,
+      isShared: engine === undefined,
       onTrustChanged: (isTrusted) => {
         state.blocks.suspendsDeletions = !isTrusted;
         source?.revoke();
       },
     },
-    broadcast: (report) => peers.broadcast(report),
+    broadcast: (report) => {
+      scans.saveIfDue();
+      peers.broadcast({ ...report, parityScan: scans.parityScan });
+    },
     fetched,
   });
+  const scans = new ScanProgress({ ...deps, scrubber: integrity.scrubber, parityScan: state?.blocks.parityScan });
+  const onReport = (report: IntegrityReportProto): void => {
+    if (report.from === replicator.leader) scans.adoptParityScan(report.parityScan);
+    integrity.onReport(report);
+  };
   const source =
     engine &&
     new RaftSnapshotSource({
@@ -146,12 +155,13 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
     });
   const membershipManager = new MembershipManager(replicator, group, clusterId, versions, clock, log, isJournalNode);
   const close = (done: () => void): void => {
+    scans.save();
     integrity.close();
     membershipManager.close();
     source?.close();
     replicator.close(done);
   };
-  return { replicator, group, membershipManager, integrity, source, clusterId, fetched, close };
+  return { replicator, group, membershipManager, integrity, source, clusterId, fetched, onReport, close };
 }
 
 function journalNodeReplication(): StateReplication {

@@ -2,19 +2,16 @@ import type { StoreCorruption } from '@rfs/base/store';
 import { MemberCondition, type MemberIntegrityProto } from '../../generated/raft.js';
 import type { JournalCorruption } from '../journal/index.js';
 import { CRASH_LOOP_THRESHOLD, type IntegrityHistory } from './history.js';
-
-/** Why a state that must be replaced has not been replaced yet. */
-export type MemberStateRepairStatus = 'running' | 'queued' | 'no source' | 'recurred' | 'remote store';
+import type { IntegrityReaction } from './reaction.js';
 
 /** The facts from which a member's condition follows. Other members are given by their names. */
 export interface IntegritySymptoms {
   readonly name: string;
   readonly storeDamage: StoreCorruption | undefined;
   readonly journalDamage: JournalCorruption | undefined;
-  /** See `IntegrityMonitorDeps.canRejoin`. */
-  readonly canRejoin: boolean;
+  readonly isShared: boolean;
   readonly rejectedBy: IntegrityHistory['rejectedBy'];
-  readonly repair: MemberStateRepairStatus;
+  readonly repair: IntegrityReaction['repair'];
   readonly disputes: readonly string[];
   /** Defined during a recovery from a lost write. */
   readonly missingVoters: readonly string[] | undefined;
@@ -67,10 +64,9 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
     const cause = rejectedBy === 'majority' ? 'differs from that of the majority' : 'was rejected by an operator';
     yield [unlessRepairing(MemberCondition.DIVERGED), `The namespace of ${name} ${cause}. ${repairText(symptoms)}`];
   } else if (disputes.length > 0) {
-    const next =
-      repair === 'remote store'
-        ? 'Restart these namenodes.'
-        : 'Unless a scrub finds the cause, run "rfs haadmin -repair NAME" for the namenode that is wrong.';
+    const next = symptoms.isShared
+      ? 'Restart these namenodes.'
+      : 'Unless a scrub finds the cause, run "rfs haadmin -repair NAME" for the namenode that is wrong.';
     yield [
       MemberCondition.DISPUTED,
       `The namespace of ${name} differs from that of ${disputes.join(' and ')}, and there is no majority. No replicas are deleted. ${next}`,
@@ -92,13 +88,10 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
     ];
   }
   if (journalDamage !== undefined) {
-    const next = symptoms.canRejoin
-      ? 'it gets a new journal by itself'
-      : 'stop it, empty its name directory except for cluster-secret, and let it join again';
     yield [
       MemberCondition.JOURNAL_DAMAGED,
-      `The journal of ${name} is damaged at byte ${journalDamage.offset} of ${journalDamage.path}. If other members are a ` +
-        `healthy quorum, ${next}. Otherwise run "rfs backup" now, because ${name} may not start again.`,
+      `The journal of ${name} is damaged at byte ${journalDamage.offset} of ${journalDamage.path}. It drops these entries ` +
+        'as soon as the stores of the namenodes no longer need them. Until then, do not restart it, and start any namenode that is down.',
     ];
   }
   if (symptoms.keepsRestarting) {
@@ -114,8 +107,6 @@ function repairText({ name, repair, storeDamage }: IntegritySymptoms): string {
   switch (repair) {
     case 'running':
       return 'It is fetching an intact copy.';
-    case 'queued':
-      return 'It will fetch an intact copy.';
     case 'no source':
       return 'No running namenode has an undisputed copy, and no replicas are deleted. Start one. Otherwise see docs/guides/emergencies/damaged-member.md, whose last resort is "rfs restore FILE".';
     case 'recurred':
@@ -124,5 +115,7 @@ function repairText({ name, repair, storeDamage }: IntegritySymptoms): string {
       return storeDamage === undefined
         ? 'Restart it.'
         : 'No replicas are deleted. Restore the database and restart the namenodes, or use "rfs restore FILE".';
+    default:
+      return 'It will fetch an intact copy.';
   }
 }

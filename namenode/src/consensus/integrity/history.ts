@@ -12,7 +12,7 @@ export interface ScrubProgress {
 }
 
 /** The progress of the leader's parity scan. */
-export interface ParityScanProgress {
+interface ParityScanProgress {
   /** When the latest round began. */
   readonly startMs: number;
   /** The block groups up to this number remain to be checked; undefined when the round is over. */
@@ -21,7 +21,7 @@ export interface ParityScanProgress {
 
 /** What a member remembers about its integrity across restarts. Times are in ms since the epoch. */
 export interface IntegrityHistory {
-  /** The end of the last scrub that found nothing. */
+  /** The end of the last scrub that the store has passed. */
   verifiedMs?: number | undefined;
   scrub?: ScrubProgress | undefined;
   parityScan?: ParityScanProgress | undefined;
@@ -37,8 +37,10 @@ export interface IntegrityHistory {
   crashesMs: number[];
   /** The number of crashes since the last scrub. Damage may have caused them. */
   unexplainedCrashes: number;
-  /** True from the discovery of damage until its repair. */
+  /** True from the discovery of damage in the store until its repair. */
   isDamaged: boolean;
+  /** The same for the journal. */
+  isJournalDamaged?: boolean;
   /** False after a clean stop. */
   isRunning: boolean;
 }

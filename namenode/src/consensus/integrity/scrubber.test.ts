@@ -39,18 +39,23 @@ class Member {
     this.scrubber = new MetadataScrubber({
       store,
       isShared,
-      *scrubJournal(from = SEGMENTS) {
-        for (let segment = from; segment > 0; segment--) yield segment;
+      journal: {
+        damage: undefined,
+        *scrub(from = SEGMENTS) {
+          for (let segment = from; segment > 0; segment--) yield segment;
+        },
       },
-      history: { current: { ...EMPTY_INTEGRITY_HISTORY, isDamaged, scrub: this.scrubber?.progress } },
+      history: {
+        update: () => undefined,
+        current: { ...EMPTY_INTEGRITY_HISTORY, isDamaged, scrub: this.scrubber?.progress },
+      },
       intervalMs: INTERVAL_MS,
       clock: this.clock,
-      onJournalRead: () => undefined,
       onFinished: () => {
         this.isFinished = true;
       },
     });
-    this.scrubber.start();
+    this.scrubber.startIfDue();
   }
 
   steps(count: number): void {

@@ -1,7 +1,7 @@
 import { type Clock, decodeRoundStart, encodeRoundStart, roundOverdueMs, type Timer } from '@rfs/base/env';
 import { RowMiss, RowMissScope } from '@rfs/base/store';
 import type { VerifiedStore } from '../../store/index.js';
-import { JournalCorruption } from '../journal/index.js';
+import type { Journal, JournalCorruption } from '../journal/index.js';
 import type { IntegrityHistoryStore, ScrubProgress } from './history.js';
 
 /** A step takes about 2 ms if the rows are cached. */
@@ -17,14 +17,13 @@ export interface MetadataScrubberDeps {
   readonly store: VerifiedStore | undefined;
   /** True for a remote store. Only log entries may write to it, so only they record the position. */
   readonly isShared: boolean;
-  readonly scrubJournal: (from?: number) => Generator<number, void>;
-  readonly history: Pick<IntegrityHistoryStore, 'current'>;
+  /** It records its own damage too. */
+  readonly journal: Pick<Journal, 'scrub' | 'damage'>;
+  readonly history: IntegrityHistoryStore;
   readonly intervalMs: number;
   readonly clock: Clock;
-  /** Called when the journal has been read, with its damage. The store follows in any case. */
-  readonly onJournalRead: (damage: JournalCorruption | undefined) => void;
   /** Called at the end of a scrub that has found no damage in the store. */
-  readonly onFinished: (round: ScrubProgress) => void;
+  readonly onFinished: () => void;
 }
 
 /** Reads a member's whole journal and store in the background, to find damage before anything depends on it. */
@@ -34,12 +33,21 @@ export class MetadataScrubber {
   private share = PERIODIC_SHARE;
   /** The unfinished round. Its `startMs` is monotonic. */
   private round: ScrubProgress | undefined;
+  /** The end of the last scrub of the present store, in ms since the epoch. */
+  private finishedMs: number | undefined;
+  /** True if the previous run has found damage in the store, until a scrub has passed. */
+  isStoreSuspect: boolean;
+  /** The journal's damage at the end of the last scrub that the store has passed. */
+  passedWith: JournalCorruption | undefined;
   private timer: Timer | undefined;
 
   constructor(deps: MetadataScrubberDeps) {
     this.deps = deps;
     this.misses = deps.store?.misses ?? new RowMissScope();
-    const { scrub, isDamaged } = deps.history.current;
+    const { scrub, verifiedMs, isDamaged: isStoreDamaged, isJournalDamaged } = deps.history.current;
+    const isDamaged = isStoreDamaged || isJournalDamaged;
+    this.isStoreSuspect = isStoreDamaged;
+    this.finishedMs = isDamaged ? undefined : verifiedMs;
     // Known damage may lie before the saved position.
     if (scrub !== undefined && !isDamaged)
       this.round = { ...scrub, startMs: decodeRoundStart(deps.clock, scrub.startMs) };
@@ -62,9 +70,22 @@ export class MetadataScrubber {
     return roundOverdueMs(round && { ageMs: clock.monotonicMs() - round.startMs, periodMs, workMs: round.workMs });
   }
 
-  /** Continues an unfinished scrub or begins a periodic one, unless a scrub is running. */
-  start(): void {
-    if (!this.isRunning) this.run(this.round ?? this.newRound(), PERIODIC_SHARE);
+  /** Continues an unfinished scrub or begins one that is due, unless a scrub is running. */
+  startIfDue(): void {
+    const { clock, intervalMs } = this.deps;
+    const isDue = this.finishedMs === undefined || Math.abs(clock.nowMs() - this.finishedMs) >= intervalMs;
+    if (!this.isRunning && (isDue || this.round !== undefined)) this.run(this.round ?? this.newRound(), PERIODIC_SHARE);
+  }
+
+  /** Makes a scrub due. */
+  onStoreReplaced(): void {
+    this.finishedMs = undefined;
+  }
+
+  /** Speeds up the running scrub, or begins a fast one. */
+  hurry(): void {
+    if (this.isRunning) this.share = FORCED_SHARE;
+    else this.force();
   }
 
   /** Begins a fast scrub. It replaces a running one, which may have passed the damage already. */
@@ -98,17 +119,11 @@ export class MetadataScrubber {
   }
 
   private *readJournal(round: ScrubProgress): Generator<void, void> {
-    try {
-      for (const segment of this.deps.scrubJournal(round.segment)) {
-        round.segment = segment;
-        yield;
-      }
-      round.segment = 0;
-      this.deps.onJournalRead(undefined);
-    } catch (error) {
-      if (!(error instanceof JournalCorruption)) throw error;
-      this.deps.onJournalRead(error);
+    for (const segment of this.deps.journal.scrub(round.segment)) {
+      round.segment = segment;
+      yield;
     }
+    round.segment = 0;
   }
 
   /** Returns true after the last row. */
@@ -124,16 +139,24 @@ export class MetadataScrubber {
   }
 
   private step(round: ScrubProgress, journal: Generator<void, void>): void {
-    const { store, clock, onFinished } = this.deps;
+    const { store, clock } = this.deps;
     const startMs = clock.monotonicMs();
     const result = journal.next().done && this.misses.orMiss(() => this.readRows(round));
     if (store?.damage !== undefined) this.round = undefined;
     else if (result instanceof RowMiss) this.schedule(round, journal, MAX_PAUSE_MS);
     else if (!result) this.schedule(round, journal, this.chargeStep(round, clock.monotonicMs() - startMs));
-    else {
-      this.round = undefined;
-      onFinished(round);
-    }
+    else this.finish(round);
+  }
+
+  private finish({ crashes }: ScrubProgress): void {
+    const { history, journal, clock, onFinished } = this.deps;
+    this.round = undefined;
+    this.finishedMs = Math.floor(clock.nowMs());
+    this.isStoreSuspect = false;
+    this.passedWith = journal.damage?.cause;
+    const unexplainedCrashes = Math.max(0, history.current.unexplainedCrashes - crashes);
+    history.update({ verifiedMs: this.finishedMs, unexplainedCrashes, scrub: undefined });
+    onFinished();
   }
 
   /** Returns the pause after a step. New rows are read in addition to the share, or clients could outrun the scrub. */

@@ -4,13 +4,13 @@ import { pushAll } from '@rfs/base/collections';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { HardState, LogEntry, LogEntryKind } from '../raft/index.js';
 import type { JournalWriteBatch } from './batch.js';
-import { JournalCorruption } from './corruption.js';
+import { JournalCorruption, orJournalCorruption } from './corruption.js';
 import type { JournalSegment } from './extents.js';
 import { JournalExtentIndex } from './extents.js';
 import type { JournalSegmentHeader } from './format.js';
 import { JournalFrameReader } from './frames.js';
 import { type JournalRecordVisitor, visitJournalRecords } from './records.js';
-import { lastValidLogIndexInSegment, type RecoveredJournal } from './recovery.js';
+import { type DetachedSegments, lastValidLogIndexInSegment, type RecoveredJournal } from './recovery.js';
 import { JournalSegmentContent, type MembershipRecord } from './segment.js';
 
 const MIN_READ_BYTES = 64 << 10;
@@ -34,10 +34,14 @@ export class JournalContents {
   /** The content read so far from the segment before `loadedFrom`. */
   private loading: JournalSegmentContent | undefined;
   private membershipRecords: MembershipRecord[] = [];
+  /** The damage that was found first in each segment. */
+  private readonly damaged = new Map<JournalSegment, JournalCorruption>();
+  private detached: DetachedSegments | undefined;
   hardState: HardState = ZERO;
 
   constructor(recovered: RecoveredJournal | undefined) {
     this.segments = recovered?.segments ?? [];
+    this.detached = recovered?.detached;
     this.findBase();
     this.loadedFrom = Math.max(0, this.segments.length - 1);
     if (recovered === undefined) return;
@@ -50,6 +54,25 @@ export class JournalContents {
   /** The segment that is being written; undefined in a journal without segments. */
   get active(): JournalSegment | undefined {
     return this.segments[this.segments.length - 1];
+  }
+
+  /** The newest known damage, and the last entry that must be dropped with it: Infinity while its segment is written. */
+  get damage(): { readonly cause: JournalCorruption; readonly lastIndex: number } | undefined {
+    const { segments, damaged, detached } = this;
+    if (damaged.size === 0) return detached && { cause: detached.cause, lastIndex: this.firstIndex - 1 };
+    const at = segments.findLastIndex((segment) => damaged.has(segment));
+    return { cause: damaged.get(segments[at]!)!, lastIndex: lastValidLogIndexInSegment(segments, at) };
+  }
+
+  get isActiveDamaged(): boolean {
+    return this.damaged.has(this.active!);
+  }
+
+  /** Runs a read of `segment`. Returns its result, or records and returns the damage that it has met. */
+  examine<T>(segment: JournalSegment, read: () => T): T | JournalCorruption {
+    const result = orJournalCorruption(read);
+    if (result instanceof JournalCorruption && !this.damaged.has(segment)) this.damaged.set(segment, result);
+    return result;
   }
 
   get firstIndex(): LogIndex {
@@ -71,11 +94,11 @@ export class JournalContents {
     if (index === 0) return 0 as Term;
     assert(base !== undefined && index >= base.previousIndex && index <= this.lastIndex, `term of ${index}`);
     if (index === base.previousIndex) return base.previousTerm;
-    this.load(index);
-    return this.extents.find(index)!.term;
+    this.load((index + 1) as LogIndex);
+    return this.extents.find(index)?.term ?? this.segments[this.loadedFrom]!.header.previousTerm;
   }
 
-  /** See `PersistedRaftLog.read`. Throws JournalCorruption. */
+  /** See `PersistedRaftLog.read`. The result ends before damage. Throws JournalCorruption if it would be empty. */
   read(from: LogIndex, to: LogIndex, maxBytes: number): LogEntry[] {
     if (from >= to) return [];
     assert(from >= this.firstIndex && to <= this.lastIndex + 1, `entries ${from} to ${to} of ${this.lastIndex}`);
@@ -85,11 +108,16 @@ export class JournalContents {
     while (!collector.isFull) {
       const { segment, position } = this.extents.find(collector.expected)!;
       const before = collector.expected;
-      const reader = new JournalFrameReader(segment.file, segment.header.salt, position, segment.end, true, chunkBytes);
-      while (!collector.isFull && reader.next()) collector.frame(reader);
-      if (reader.broken !== '') throw new JournalCorruption(segment.path, reader.position, reader.broken);
-      if (!collector.isFull && collector.expected === before)
-        throw new JournalCorruption(segment.path, position, `entry ${before} is missing`);
+      const reader = new JournalFrameReader(segment, position, segment.end, true, chunkBytes);
+      const damage = this.examine(segment, () => {
+        while (!collector.isFull && reader.next()) collector.frame(reader);
+        if (reader.broken !== '') throw new JournalCorruption(segment.path, reader.position, reader.broken);
+        if (!collector.isFull && collector.expected === before)
+          throw new JournalCorruption(segment.path, position, `entry ${before} is missing`);
+      });
+      if (!(damage instanceof JournalCorruption)) continue;
+      if (collector.entries.length === 0) throw damage;
+      break;
     }
     return collector.entries;
   }
@@ -98,7 +126,7 @@ export class JournalContents {
    * Verifies the segments with entries at or after `from` that were not read since startup. Throws JournalCorruption.
    */
   verify(from: LogIndex): void {
-    if (from < this.lastIndex) this.load(Math.max(from, this.firstIndex) as LogIndex);
+    if (from <= this.lastIndex) this.load(Math.max(from, this.firstIndex) as LogIndex);
   }
 
   /**
@@ -133,8 +161,8 @@ export class JournalContents {
     this.findBase();
   }
 
-  /** Resets the log with `segment`, whose header is durable. Returns the old segments, which are no longer valid. */
-  restart(segment: JournalSegment): JournalSegment[] {
+  /** Resets the log with `segment`, whose header is durable. Returns the paths of the old files. */
+  restart(segment: JournalSegment): string[] {
     this.extents = new JournalExtentIndex();
     this.loadedFrom = 0;
     this.loading = undefined;
@@ -142,17 +170,16 @@ export class JournalContents {
     this.membershipRecords = baseMembership(segment.header);
     const old = this.segments.splice(0, this.segments.length, segment);
     this.findBase();
-    return old;
+    return this.release(old);
   }
 
-  /** The oldest segment if all its entries are below `index` and it is not being written. */
-  droppable(index: LogIndex): JournalSegment | undefined {
-    const oldest = this.segments[0];
-    if (oldest === undefined || this.segments.length < 2) return undefined;
-    return lastValidLogIndexInSegment(this.segments, 0) < index ? oldest : undefined;
-  }
-
-  dropOldest(): void {
+  /**
+   * Drops the detached segments, or else the oldest one unless it is being written, if all their entries are below
+   * `index`. Returns the paths of the files to remove.
+   */
+  dropOldest(index: LogIndex): readonly string[] {
+    if (this.detached !== undefined && index >= this.firstIndex) return this.release([]);
+    if (lastValidLogIndexInSegment(this.segments, 0) >= index) return [];
     const oldest = this.segments.shift()!;
     if (this.loadedFrom === 1) this.loading = undefined;
     this.findBase();
@@ -160,6 +187,18 @@ export class JournalContents {
     this.loadedFrom = Math.max(0, this.loadedFrom - 1);
     const inForce = this.membershipRecords.findLastIndex(({ index }) => index < this.firstIndex);
     if (inForce > 0) this.membershipRecords = this.membershipRecords.slice(inForce);
+    return this.release([oldest]);
+  }
+
+  /** Closes dropped segments. Returns their paths, after those of the detached segments. */
+  private release(segments: readonly JournalSegment[]): string[] {
+    const paths = [...(this.detached?.paths ?? []), ...segments.map(({ path }) => path)];
+    this.detached = undefined;
+    for (const segment of segments) {
+      segment.file.close();
+      this.damaged.delete(segment);
+    }
+    return paths;
   }
 
   /** The newest membership entry at or below `index`. */
@@ -197,6 +236,12 @@ export class JournalContents {
   /** Reads about `maxBytes` of the newest segment that is not loaded. Its content is used once its end was reached. */
   private loadOlder(maxBytes: number): void {
     const at = this.loadedFrom - 1;
+    const segment = this.segments[at]!;
+    const damage = this.damaged.get(segment) ?? this.examine(segment, () => this.loadSegment(at, maxBytes));
+    if (damage instanceof JournalCorruption) throw damage;
+  }
+
+  private loadSegment(at: number, maxBytes: number): void {
     const segment = this.segments[at]!;
     const content = this.loading ?? new JournalSegmentContent(segment);
     this.loading = undefined;

@@ -1,6 +1,6 @@
 /**
- * The journal cannot be trusted: bytes that were durable are corrupt, or its files are inconsistent. The node must not
- * start from such a journal. A member of a group rejoins as a learner under a new id.
+ * Bytes of the journal that were durable are wrong or unreadable, or its files are inconsistent. A node that needs these
+ * bytes cannot start. A member of a group then rejoins as a learner under a new id.
  */
 export class JournalCorruption extends Error {
   override readonly name = 'JournalCorruption';
@@ -15,5 +15,15 @@ export class JournalCorruption extends Error {
     );
     this.path = path;
     this.offset = offset;
+  }
+}
+
+/** Returns the result of `read`, or the damage that it has met. */
+export function orJournalCorruption<T>(read: () => T): T | JournalCorruption {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof JournalCorruption) return error;
+    throw error;
   }
 }

@@ -13,6 +13,8 @@ export interface JournalSegment {
   reserved: number;
 }
 
+export type JournalSegmentFile = Pick<JournalSegment, 'path' | 'file'>;
+
 /** Entries within this distance in a file share one extent. A lookup scans forward from the start of the extent. */
 const EXTENT_BYTES = 64 << 10;
 

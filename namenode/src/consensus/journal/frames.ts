@@ -1,8 +1,8 @@
 import { ByteReader } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
-import type { DiskFile } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { JournalLoss } from '../raft/index.js';
+import type { JournalSegment } from './extents.js';
 import {
   JOURNAL_FRAME_ALIGNMENT,
   JOURNAL_FRAME_HEADER_BYTES,
@@ -10,6 +10,7 @@ import {
   journalFrameBytes,
   MAX_JOURNAL_FRAME_CONTENT_BYTES,
 } from './format.js';
+import { readSegmentBytes } from './read.js';
 
 const CHUNK_BYTES = 1 << 20;
 const TWO_32 = 4294967296;
@@ -20,7 +21,7 @@ const TWO_32 = 4294967296;
  * valid.
  */
 export class JournalFrameReader {
-  private readonly file: DiskFile;
+  private readonly segment: JournalSegment;
   private readonly salt: number;
   private readonly end: number;
   private readonly keep: boolean;
@@ -41,9 +42,9 @@ export class JournalFrameReader {
   /** Why the last `next()` returned false; empty at the end of the file. */
   broken = '';
 
-  constructor(file: DiskFile, salt: number, start: number, end: number, keep = false, chunkBytes = CHUNK_BYTES) {
-    this.file = file;
-    this.salt = salt;
+  constructor(segment: JournalSegment, start: number, end: number, keep = false, chunkBytes = CHUNK_BYTES) {
+    this.segment = segment;
+    this.salt = segment.header.salt;
     this.position = start;
     this.following = start;
     this.end = end;
@@ -146,7 +147,7 @@ export class JournalFrameReader {
       this.view = new DataView(this.buffer.buffer);
     }
     this.base = position;
-    this.filled = this.file.readSync(this.buffer.subarray(0, wanted), position);
+    this.filled = readSegmentBytes(this.segment, this.buffer.subarray(0, wanted), position);
     return this.filled >= length;
   }
 }

@@ -1,4 +1,4 @@
-export { JournalCorruption } from './corruption.js';
+export { JournalCorruption, orJournalCorruption } from './corruption.js';
 export { journalHasEntry } from './has-entry.js';
 export type { LogResetPosition } from './headers.js';
 export { inspectJournal, type JournalCopySummary } from './inspect.js';

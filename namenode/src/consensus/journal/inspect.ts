@@ -30,6 +30,7 @@ export function inspectJournal(disk: Disk, directory: string): JournalCopySummar
   const { active, segments } = log;
   if (active === undefined) return undefined;
   try {
+    if (log.damage !== undefined) throw log.damage.cause;
     while (log.readAhead(Number.POSITIVE_INFINITY));
   } finally {
     for (const { file } of segments) file.close();

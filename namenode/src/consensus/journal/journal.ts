@@ -1,5 +1,5 @@
 import { assert } from '@rfs/base/assert';
-import { makeDurableDirectory } from '@rfs/base/disk';
+import { hasErrorCode, makeDurableDirectory } from '@rfs/base/disk';
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { HardState, JournalLoss, LogEntry, PeerId, PersistedRaftLog } from '../raft/index.js';
@@ -143,16 +143,36 @@ export class Journal implements PersistedRaftLog {
 
   /**
    * Rereads all that is durable now, from the segment with the number `from` back to the oldest, so that new segments do
-   * not prolong it. Between steps it yields the `from` with which another call would continue. Throws JournalCorruption.
+   * not prolong it. Between steps it yields the `from` with which another call would continue. It ends at the first `damage`.
    */
   *scrub(from = Number.POSITIVE_INFINITY): Generator<number, void> {
     for (const segment of this.contents.segments.filter(({ header }) => header.sequence <= from).reverse()) {
       const steps = scrubJournalSegment(segment);
-      while (this.state !== 'stopped' && this.contents.segments.includes(segment) && !steps.next().done)
+      const step = (): boolean => {
+        if (!steps.next().done) return false;
+        if (!this.disk.exists(segment.path)) throw new JournalCorruption(segment.path, 0, 'the file was removed');
+        return true;
+      };
+      while (this.state !== 'stopped' && this.contents.segments.includes(segment)) {
+        const isDone = this.contents.examine(segment, step);
+        if (isDone instanceof JournalCorruption) return;
+        if (isDone) break;
         yield segment.header.sequence;
-      if (this.contents.segments.includes(segment) && !this.disk.exists(segment.path))
-        throw new JournalCorruption(segment.path, 0, 'the file was removed');
+      }
     }
+  }
+
+  /** What any read has found, until `truncatePrefix` has removed it; see `JournalContents.damage`. */
+  get damage(): JournalContents['damage'] {
+    return this.contents.damage;
+  }
+
+  /**
+   * Begins a new segment if the active one is damaged, as the next append would. Its header repeats the hard state and
+   * the membership, so the damaged segment is then needed only for its entries.
+   */
+  sealDamage(): void {
+    if (this.state === 'idle' && this.contents.isActiveDamaged) this.append([], this.lazyHardState ?? this.hardState);
   }
 
   /** The most recently issued ticket. */
@@ -237,11 +257,11 @@ export class Journal implements PersistedRaftLog {
    * disk before an older one, the log would have a gap.
    */
   truncatePrefix(index: LogIndex, done: Done): boolean {
-    const segment = this.contents.droppable(index);
-    if (segment === undefined || this.truncating !== 'idle' || this.state === 'stopped') return false;
+    if (this.truncating !== 'idle' || this.state === 'stopped') return false;
+    const paths = this.contents.dropOldest(index);
+    if (paths.length === 0) return false;
     this.truncating = 'busy';
-    this.contents.dropOldest();
-    this.remove([segment], (error) => {
+    this.remove(paths, (error) => {
       this.truncating = error === null ? 'idle' : 'stopped';
       this.closeIfIdle();
       done(error);
@@ -272,7 +292,11 @@ export class Journal implements PersistedRaftLog {
   private needsSegment(append: Append): boolean {
     const active = this.contents.active;
     return (
-      append.reset !== null || active === undefined || active.end >= this.segmentBytes || replacesOlder(append, active)
+      append.reset !== null ||
+      active === undefined ||
+      active.end >= this.segmentBytes ||
+      this.contents.isActiveDamaged ||
+      replacesOlder(append, active)
     );
   }
 
@@ -386,17 +410,16 @@ export class Journal implements PersistedRaftLog {
     });
   }
 
-  /** Removes segments that are no longer read. Calls `done` once the removal is durable. */
-  private remove(segments: readonly JournalSegment[], done: Done): void {
+  /** Removes the files of dropped segments. Calls `done` once the removal is durable. */
+  private remove(paths: readonly string[], done: Done): void {
     this.requestedMs = this.clock.monotonicMs();
-    const [segment, ...others] = segments;
-    if (segment === undefined) {
+    const [path, ...others] = paths;
+    if (path === undefined) {
       this.disk.syncDirectory(this.directory, done);
       return;
     }
-    segment.file.close();
-    this.disk.remove(segment.path, (error) => {
-      if (error === null) this.remove(others, done);
+    this.disk.remove(path, (error) => {
+      if (error === null || hasErrorCode(error, 'ENOENT')) this.remove(others, done);
       else done(error);
     });
   }

@@ -1,8 +1,8 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import type { Disk } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
-import { JournalCorruption } from './corruption.js';
-import type { JournalSegment } from './extents.js';
+import { JournalCorruption, orJournalCorruption } from './corruption.js';
+import type { JournalSegment, JournalSegmentFile } from './extents.js';
 import {
   decodeSegmentHeader,
   JOURNAL_SEGMENT_HEADER_BYTES,
@@ -10,6 +10,7 @@ import {
   parseSegmentSequence,
 } from './format.js';
 import { writeJournalLossMarker } from './loss-marker.js';
+import { readSegmentBytes } from './read.js';
 import { JournalSegmentContent } from './segment.js';
 
 /**
@@ -19,6 +20,13 @@ import { JournalSegmentContent } from './segment.js';
 export interface RecoveredJournal {
   readonly segments: JournalSegment[];
   readonly newest: JournalSegmentContent;
+  readonly detached: DetachedSegments | undefined;
+}
+
+/** The oldest files of a journal, which a damaged header or a missing part separates from the log. Their entries are committed. */
+export interface DetachedSegments {
+  readonly paths: readonly string[];
+  readonly cause: JournalCorruption;
 }
 
 /**
@@ -26,9 +34,7 @@ export interface RecoveredJournal {
  * broken last write, which it records as a loss. Throws JournalCorruption with file and offset when durable data is missing or corrupt.
  */
 export function recoverJournal(disk: Disk, directory: string): RecoveredJournal | undefined {
-  const segments = openSegments(disk, directory);
-  removeBeforeReset(disk, directory, segments);
-  checkChain(segments);
+  const { segments, detached } = openSegments(disk, directory);
   let active = segments[segments.length - 1];
   if (active === undefined) return undefined;
   let newest = new JournalSegmentContent(active);
@@ -42,11 +48,14 @@ export function recoverJournal(disk: Disk, directory: string): RecoveredJournal 
     newest = new JournalSegmentContent(active);
     newest.scan(active.end, false);
   }
+  const isComplete =
+    active.end > JOURNAL_SEGMENT_HEADER_BYTES && newest.lastHardState.commit >= segments[0]!.header.previousIndex;
+  if (detached !== undefined && !isComplete) throw detached.cause;
   active.file.truncateSync(active.end);
   active.reserved = active.end;
   disk.syncDirectorySync(directory);
   removeObsolete(disk, directory, segments);
-  return { segments, newest };
+  return { segments, newest, detached };
 }
 
 /** The last index of segment `at` that is still valid. Later segments may have replaced the entries above it. */
@@ -56,7 +65,8 @@ export function lastValidLogIndexInSegment(segments: readonly JournalSegment[], 
   return bound as LogIndex;
 }
 
-function openSegments(disk: Disk, directory: string): JournalSegment[] {
+/** Opens the segments from the newest one back to a reset of the log, or to a break in their chain. */
+function openSegments(disk: Disk, directory: string): Omit<RecoveredJournal, 'newest'> {
   const named: { sequence: number; path: string }[] = [];
   for (const name of disk.list(directory)) {
     const sequence = parseSegmentSequence(name);
@@ -64,32 +74,43 @@ function openSegments(disk: Disk, directory: string): JournalSegment[] {
   }
   named.sort((a, b) => a.sequence - b.sequence);
   const segments: JournalSegment[] = [];
-  for (const [i, { sequence, path }] of named.entries()) {
+  for (const [i, { sequence, path }] of [...named.entries()].reverse()) {
+    const [next] = segments;
     const file = disk.openSynced(path);
     const size = file.size();
-    const header = readHeader(path, size, (into) => file.readSync(into, 0));
-    if (header === undefined) {
-      file.close();
-      if (i !== named.length - 1) throw new JournalCorruption(path, 0, 'another segment follows one without a header');
+    if (next?.header.reset) {
+      // The segments before a reset are not valid. A crash has interrupted their removal.
+      remove(disk, directory, { path, file });
+      continue;
+    }
+    const found = orJournalCorruption(() => readHeader({ path, file }, size));
+    if (found === undefined && i === named.length - 1) {
       // A segment that was truncated within its header looks the same.
       if (size > 0 && i > 0) writeJournalLossMarker(disk, directory, 'unknown');
-      disk.removeSync(path);
-      disk.syncDirectorySync(directory);
-    } else {
-      if (header.sequence !== sequence)
-        throw new JournalCorruption(path, 0, `the header belongs to segment ${header.sequence}`);
-      segments.push({ path, file, header, end: file.size(), reserved: file.size() });
+      remove(disk, directory, { path, file });
+      continue;
     }
+    const header = found ?? new JournalCorruption(path, 0, 'another segment follows one without a header');
+    const segment =
+      header instanceof JournalCorruption
+        ? header
+        : link({ path, file, header, end: size, reserved: size }, sequence, next);
+    if (segment instanceof JournalCorruption) {
+      file.close();
+      if (next === undefined) throw segment;
+      return { segments, detached: { paths: named.slice(0, i + 1).map((each) => each.path), cause: segment } };
+    }
+    segments.unshift(segment);
   }
-  return segments;
+  return { segments, detached: undefined };
 }
 
 /**
  * Returns undefined for a segment whose creation was interrupted. Its header was never synced, so nothing follows it.
  */
-function readHeader(path: string, size: number, read: (into: Buffer) => number): JournalSegmentHeader | undefined {
+function readHeader({ path, file }: JournalSegmentFile, size: number): JournalSegmentHeader | undefined {
   const page = Buffer.alloc(JOURNAL_SEGMENT_HEADER_BYTES);
-  read(page);
+  readSegmentBytes({ path, file }, page, 0);
   try {
     const header = decodeSegmentHeader(page, path);
     if (size >= JOURNAL_SEGMENT_HEADER_BYTES) return header;
@@ -100,30 +121,26 @@ function readHeader(path: string, size: number, read: (into: Buffer) => number):
   return undefined;
 }
 
-function checkChain(segments: JournalSegment[]): void {
-  for (let i = 1; i < segments.length; i++) {
-    const before = segments[i - 1]!;
-    const { path, header } = segments[i]!;
-    if (header.sequence !== before.header.sequence + 1) {
-      throw new JournalCorruption(path, 0, `segment ${header.sequence} follows segment ${before.header.sequence}`);
-    }
-    if (header.owner !== before.header.owner || Buffer.compare(header.journalId, before.header.journalId) !== 0) {
-      throw new JournalCorruption(path, 0, 'the segment belongs to another journal');
-    }
-    if (before.end < header.previousLength) {
-      throw new JournalCorruption(before.path, before.end, `the file had ${header.previousLength} durable bytes`);
-    }
-    before.end = header.previousLength;
-  }
-}
-
 /**
- * Removes all segments before a reset of the log, because they are not valid. Some may already be missing, if a crash
- * interrupted their removal.
+ * Returns the segment with the length that `next` records for it, or the reason why it does not precede `next`. Throws
+ * JournalCorruption if they belong to different journals, because either could be the wrong one.
  */
-function removeBeforeReset(disk: Disk, directory: string, segments: JournalSegment[]): void {
-  const begin = segments.findLastIndex(({ header }) => header.reset);
-  for (const segment of segments.splice(0, Math.max(0, begin))) remove(disk, directory, segment);
+function link(
+  segment: JournalSegment,
+  sequence: number,
+  next: JournalSegment | undefined,
+): JournalSegment | JournalCorruption {
+  const { path, header, end } = segment;
+  if (header.sequence !== sequence)
+    return new JournalCorruption(path, 0, `the header belongs to segment ${header.sequence}`);
+  if (next === undefined) return segment;
+  const { owner, journalId, previousLength } = next.header;
+  if (header.owner !== owner || Buffer.compare(header.journalId, journalId) !== 0)
+    throw new JournalCorruption(path, 0, `the segment belongs to another journal than ${next.path}`);
+  if (next.header.sequence !== sequence + 1)
+    return new JournalCorruption(next.path, 0, `segment ${next.header.sequence} follows segment ${sequence}`);
+  if (end < previousLength) return new JournalCorruption(path, end, `the file had ${previousLength} durable bytes`);
+  return { ...segment, end: previousLength };
 }
 
 /**
@@ -139,7 +156,7 @@ function removeObsolete(disk: Disk, directory: string, segments: JournalSegment[
   for (const segment of segments.splice(0, keep)) remove(disk, directory, segment);
 }
 
-function remove(disk: Disk, directory: string, segment: JournalSegment): void {
+function remove(disk: Disk, directory: string, segment: JournalSegmentFile): void {
   segment.file.close();
   disk.removeSync(segment.path);
   disk.syncDirectorySync(directory);

@@ -5,6 +5,7 @@ import { JournalCorruption } from './corruption.js';
 import { JournalExtentIndex, type JournalSegment } from './extents.js';
 import { encodeSegmentHeader, JOURNAL_SEGMENT_HEADER_BYTES, segmentHeaderBytes } from './format.js';
 import { JournalFrameReader } from './frames.js';
+import { readSegmentBytes } from './read.js';
 import { type JournalRecordVisitor, visitJournalRecords } from './records.js';
 
 /** A membership entry of the log with its encoded data. */
@@ -39,8 +40,8 @@ export class JournalSegmentContent implements JournalRecordVisitor {
    * segment if no later frame proves that it was durable. In all other cases a broken frame is corruption.
    */
   scan(end: number, cutTail: boolean): number {
-    const { path, file, header } = this.segment;
-    const reader = new JournalFrameReader(file, header.salt, JOURNAL_SEGMENT_HEADER_BYTES, end);
+    const { path } = this.segment;
+    const reader = new JournalFrameReader(this.segment, JOURNAL_SEGMENT_HEADER_BYTES, end);
     while (reader.next()) this.frame(reader);
     if (reader.broken === '') return reader.position;
     const broken = reader.broken;
@@ -59,8 +60,8 @@ export class JournalSegmentContent implements JournalRecordVisitor {
    * JournalCorruption.
    */
   readOn(maxBytes: number): boolean {
-    const { path, file, header, end } = this.segment;
-    this.reader ??= new JournalFrameReader(file, header.salt, JOURNAL_SEGMENT_HEADER_BYTES, end);
+    const { path, end } = this.segment;
+    this.reader ??= new JournalFrameReader(this.segment, JOURNAL_SEGMENT_HEADER_BYTES, end);
     const { reader } = this;
     const limit = reader.position + maxBytes;
     while (reader.next()) {
@@ -125,7 +126,7 @@ const SCRUB_STEP_BYTES = 256 << 10;
 /** Rereads the header and the durable frames of a segment, and yields between steps. Throws JournalCorruption. */
 export function* scrubJournalSegment(segment: JournalSegment): Generator<void, void> {
   const page = Buffer.alloc(JOURNAL_SEGMENT_HEADER_BYTES);
-  segment.file.readSync(page, 0);
+  readSegmentBytes(segment, page, 0);
   const length = segmentHeaderBytes(segment.header);
   if (page.compare(encodeSegmentHeader(segment.header), 0, length, 0, length) !== 0)
     throw new JournalCorruption(segment.path, 0, 'the header has changed');

@@ -31,6 +31,7 @@ export interface GroupProtocolDeps {
   readonly group: RaftGroupView;
   readonly membershipManager: MembershipManager;
   readonly integrity: IntegrityMonitor;
+  readonly onReport: IntegrityMonitor['onReport'];
   readonly clusterId: () => string;
   /** The name of this node, if it is configured to bootstrap a cluster. */
   readonly bootstrapsAs?: string | undefined;
@@ -90,7 +91,7 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberProtoco
       else call.reply(NOTHING);
     },
     report: (call, report) => {
-      services.integrity.onReport(report);
+      services.onReport(report);
       call.reply(NOTHING);
     },
   });

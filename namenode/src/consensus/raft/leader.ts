@@ -190,11 +190,14 @@ function sendTo(member: RaftState, peer: PeerId, progress: FollowerProgress): vo
   const { log } = member;
   let empty = progress.state === 'probe' || progress.next > log.lastIndex;
   while (!progress.isBlocked && (empty || progress.next <= log.lastIndex)) {
-    if (!canAppendFrom(log, progress.next)) {
+    const { next } = progress;
+    const entries = canAppendFrom(log, next)
+      ? log.slice(next, log.lastIndex, member.appendBytes, member.appendCount)
+      : NO_ENTRIES;
+    if (entries.length === 0 && next <= log.lastIndex) {
       sendInstallSnapshot(member, peer, progress);
       return;
     }
-    const entries = log.slice(progress.next, log.lastIndex, member.appendBytes, member.appendCount);
     sendAppendEntries(member, peer, progress, entries);
     empty = false;
   }
@@ -245,7 +248,7 @@ function sendAppendEntries(
   progress.sent((prevIndex + entries.length) as LogIndex, entries.length, bytes);
 }
 
-/** Tells a member whose next entry has been compacted to fetch a snapshot that includes the leader's applied index. */
+/** Tells a member whose next entry is compacted or damaged to fetch a snapshot that includes the leader's applied index. */
 function sendInstallSnapshot(member: RaftState, peer: PeerId, progress: FollowerProgress): void {
   const index = member.log.applied;
   const term = member.log.term(index) as Term;

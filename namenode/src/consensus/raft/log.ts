@@ -93,7 +93,7 @@ export class RaftLog {
     return this.term(this.lastIndex)!;
   }
 
-  /** The term of the entry at `index`; undefined when the entry was compacted or does not exist yet. */
+  /** The term of the entry at `index`; undefined when the entry was compacted, is damaged or does not exist yet. */
   term(index: LogIndex): Term | undefined {
     if (index > this.lastIndex) return undefined;
     if (index >= this.offset) return this.window[this.head + index - this.offset]!.term;
@@ -136,7 +136,7 @@ export class RaftLog {
   /** The highest index up to `from` whose term is not above `term`. The logs may agree from there downwards. */
   lastIndexUpTo(from: LogIndex, term: Term): LogIndex {
     let index = Math.min(from, this.lastIndex) as LogIndex;
-    while (index >= this.firstIndex && this.term(index)! > term) index = (index - 1) as LogIndex;
+    while (index >= this.firstIndex && (this.term(index) ?? 0) > term) index = (index - 1) as LogIndex;
     return index;
   }
 
@@ -187,7 +187,8 @@ export class RaftLog {
   }
 
   /**
-   * Returns the entries from `from` to `to`, both included. Stops early after `maxBytes` of data or `maxCount` entries.
+   * Returns the entries from `from` to `to`, both included. Stops early after `maxBytes` of data or `maxCount` entries,
+   * and before a damaged entry.
    */
   slice(from: LogIndex, to: LogIndex, maxBytes: number, maxCount = Number.POSITIVE_INFINITY): LogEntry[] {
     assert(from >= this.firstIndex && to <= this.lastIndex, `entries ${from} to ${to} of a log of ${this.lastIndex}`);
@@ -214,6 +215,7 @@ export class RaftLog {
     let ahead = this.readAhead.find((run) => from >= run[0]!.index && from < run[0]!.index + run.length);
     if (ahead === undefined) {
       ahead = this.savedLog.read(from, this.offset, Math.max(maxBytes, READ_AHEAD_BYTES));
+      if (ahead.length === 0) return ahead;
       this.readAhead.push(ahead);
       if (this.readAhead.length > READERS) this.readAhead.shift();
     }

@@ -68,11 +68,11 @@ export interface PersistedRaftLog {
   readonly firstIndex: LogIndex;
   /** Index of the newest entry; `firstIndex - 1` when the log is empty. */
   readonly lastIndex: LogIndex;
-  /** Term of the entry at `index`, which is between `firstIndex - 1` and `lastIndex`. */
-  term(index: LogIndex): Term;
+  /** Term of the entry at `index`, which is between `firstIndex - 1` and `lastIndex`. Damage may hide that of a committed entry. */
+  term(index: LogIndex): Term | undefined;
   /**
    * Returns entries from `from` on, up to but without `to`: at least one, and at most `maxBytes` of data beyond the
-   * first.
+   * first. Returns none if the first is damaged.
    */
   read(from: LogIndex, to: LogIndex, maxBytes: number): LogEntry[];
 }

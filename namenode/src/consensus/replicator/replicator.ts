@@ -207,9 +207,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.core?.isRecovering ? this.core : undefined;
   }
 
-  /** See `Journal.scrub`. */
-  scrubJournal(from?: number): Generator<number, void> {
-    return this.journal.scrub(from);
+  /** The journal, for finding its damage. */
+  get journalChecks(): Pick<Journal, 'scrub' | 'damage' | 'sealDamage'> {
+    return this.journal;
   }
 
   /** See `RaftGroup.leased`. */
@@ -376,7 +376,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
 
   /** @inheritdoc ApplyLoopEntrySource */
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[] {
-    return this.core!.entries(from, to, maxBytes, maxCount);
+    const entries = this.core!.entries(from, to, maxBytes, maxCount);
+    if (entries.length === 0) throw this.journal.damage!.cause;
+    return entries;
   }
 
   /** @inheritdoc ApplyLoopEntrySource */

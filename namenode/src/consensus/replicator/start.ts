@@ -1,12 +1,13 @@
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { type Journal, JournalCorruption, journalHasEntry } from '../journal/index.js';
+import { type Journal, JournalCorruption, journalHasEntry, orJournalCorruption } from '../journal/index.js';
 import {
   decodeMembership,
   encodeMembership,
   type LogEntry,
   LogEntryKind,
   type Membership,
+  type PersistedRaftLog,
   RaftCore,
   singleNodeMembership,
 } from '../raft/index.js';
@@ -69,13 +70,14 @@ export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptio
     journal.setLoss('unknown');
   }
   if (applied < journal.firstIndex - 1 && options.applier.unusable === undefined)
-    throw entriesLost(applied, directory, `starts with ${journal.firstIndex}`);
+    throw journal.damage?.cause ?? entriesLost(applied, directory, `starts with ${journal.firstIndex}`);
   if (journal.memberships.length === 0 && joins === true && applied === 0) return;
   if (journal.memberships.length === 0)
     throw new StartRefused(
       `the journal in ${directory} does not name its members. If other members are running, empty the name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
     );
-  journal.verify((applied + 1) as LogIndex);
+  const known = journalHasAppliedEntry(journal, options.applier) ? applied : 0;
+  journal.verify((known + 1) as LogIndex);
 }
 
 /**
@@ -129,8 +131,7 @@ export function resetLogToAppliedState(journal: Journal, { appliedIndex: index, 
 
 /**
  * Preloads the entries written before startup, if there are other members that may need them. Loading them all on
- * demand would block the event loop when a member first needs an old entry. Corruption is reported later, to the reader
- * that needs the corrupt entries.
+ * demand would block the event loop when a member first needs an old entry. The journal records any damage.
  */
 export function preloadEntriesForPeers(journal: Journal, { voters, learners }: Membership, defer: Defer): void {
   if (voters.length + learners.length > 1) readAhead(journal, defer);
@@ -138,11 +139,25 @@ export function preloadEntriesForPeers(journal: Journal, { voters, learners }: M
 
 /** Reads a little in each event loop iteration. */
 function readAhead(journal: Journal, defer: Defer): void {
-  try {
-    if (journal.readAhead(READ_AHEAD_BYTES)) defer(() => readAhead(journal, defer));
-  } catch (error) {
-    if (!(error instanceof JournalCorruption)) throw error;
-  }
+  if (orJournalCorruption(() => journal.readAhead(READ_AHEAD_BYTES)) === true) defer(() => readAhead(journal, defer));
+}
+
+/** The journal as the core reads it. A member that needs a damaged entry gets a snapshot, as for a compacted one. */
+function withoutDamagedEntries(journal: Journal): PersistedRaftLog {
+  const unlessDamaged = <T>(read: () => T): T | undefined => {
+    const result = orJournalCorruption(read);
+    return result instanceof JournalCorruption ? undefined : result;
+  };
+  return {
+    get firstIndex() {
+      return journal.firstIndex;
+    },
+    get lastIndex() {
+      return journal.lastIndex;
+    },
+    term: (index) => unlessDamaged(() => journal.term(index)),
+    read: (from, to, maxBytes) => unlessDamaged(() => journal.read(from, to, maxBytes)) ?? [],
+  };
 }
 
 /**
@@ -157,7 +172,7 @@ export function createRaftCore(journal: Journal, options: ReplicatorOptions, joi
     self: journal.owner,
     hardState: journal.hardState,
     memberships: joined === undefined ? logged : [{ index: 0 as LogIndex, membership: joined }],
-    log: journal,
+    log: withoutDamagedEntries(journal),
     applied: Math.max(
       journal.firstIndex - 1,
       journalHasAppliedEntry(journal, applier) ? applier.appliedIndex : 0,

@@ -25,9 +25,8 @@ export function recoverInstalledSnapshot(
 }
 
 /**
- * Entries that were removed from the journal were committed. So if the journal begins above the state, the state was
- * already in place.
+ * If the journal has committed or removed an entry above the state, the state was already in place.
  */
 function reaches(journal: Journal, mark: RaftSnapshotMeta): boolean {
-  return journal.firstIndex - 1 > mark.index || journalHasEntry(journal, mark);
+  return Math.max(journal.firstIndex - 1, journal.hardState.commit) > mark.index || journalHasEntry(journal, mark);
 }

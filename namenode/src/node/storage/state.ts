@@ -1,7 +1,7 @@
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
-import type { IntegrityHistoryStore, IntegrityMonitoredState } from '../../consensus/integrity/index.js';
+import type { IntegrityHistoryStore } from '../../consensus/integrity/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
 import type { RemoteStore, StoreLocation, VerifiedStore } from '../../store/index.js';
@@ -43,7 +43,7 @@ export interface NamenodeState {
   readonly location: StoreLocation;
   /** The free space inside the file of a local store. */
   readonly reusableBytes?: () => number;
-  readonly sizes?: IntegrityMonitoredState['sizes'];
+  readonly sizes?: () => { readonly storeBytes: number; readonly memoryBytes: number };
   readonly replication: StateReplication;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;

@@ -24,6 +24,7 @@ export class LogCompactor {
   private readonly pins = new Set<{ readonly index: LogIndex }>();
   private marks: { readonly index: LogIndex; readonly atMs: number }[] = [];
   private target = 0 as LogIndex;
+  private forcedTarget = 0;
   private scheduled = false;
   private stopped = false;
 
@@ -67,6 +68,12 @@ export class LogCompactor {
     };
   }
 
+  /** Removes the entries below `index`, which must be durable in the state, even if they are retained for others. */
+  dropBelow(index: LogIndex): void {
+    this.forcedTarget = index;
+    this.check();
+  }
+
   /** Schedules a compaction check, because fewer entries may be needed now. */
   check(): void {
     if (this.scheduled) return;
@@ -88,7 +95,7 @@ export class LogCompactor {
     const keepsPins = this.journal.sizeBytes <= this.limits.maxJournalBytes / 2;
     if (keepsPins) for (const { index } of this.pins) limit = Math.min(limit, index + 1) as LogIndex;
     assert(limit <= this.target, 'log compaction would remove entries that are not durable in the state');
-    this.journal.truncatePrefix(limit, this.onTruncated);
+    this.journal.truncatePrefix(Math.max(limit, this.forcedTarget) as LogIndex, this.onTruncated);
   };
 
   private readonly onTruncated = (error: Error | null): void => {

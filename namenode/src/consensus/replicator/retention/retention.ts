@@ -59,6 +59,18 @@ export class JournalRetention {
     this.compactor.compactBelow(limit);
   }
 
+  /** The last entry that this namenode's state has durably. On a journal node: that those of all voting namenodes have. */
+  get durableIndex(): number {
+    const { appliedIndex, membership } = this.owner;
+    if (!this.isJournalNode) return this.durableIndexReport.durable;
+    return Math.min(appliedIndex, this.durableIndexes.compactableUpTo(membership, false));
+  }
+
+  /** Removes the journal's damaged segments and all before them, as far as `durableIndex` allows. */
+  dropDamage(): void {
+    this.compactor.dropBelow((Math.min(this.journal.damage?.lastIndex ?? 0, this.durableIndex) + 1) as LogIndex);
+  }
+
   /** Makes the journal keep all entries above `index` until the returned function is called. */
   pinAbove(index: LogIndex): () => void {
     return this.compactor.pinAbove(index);

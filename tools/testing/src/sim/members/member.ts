@@ -26,7 +26,7 @@ import {
 import type { IntegrityReportProto } from '@rfs/namenode/generated/raft';
 import { readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
 import { throwDefect } from '@rfs/namenode/namespace/harness.fixture';
-import { assembleMember } from '@rfs/namenode/node';
+import { type AssembledMember, assembleMember } from '@rfs/namenode/node';
 import { VerifiedStore } from '@rfs/namenode/store';
 import { SIM_BLOCK_MANAGER_CONFIG, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
@@ -282,7 +282,7 @@ export class SimMemberMachine implements SimMember {
         fatal,
       });
     const { store, machine, namenode } = state;
-    const { replicator, integrity, membershipManager, source } = assembleMember({
+    const { replicator, integrity, membershipManager, source, onReport }: AssembledMember = assembleMember({
       clock: process,
       random,
       defer,
@@ -291,7 +291,7 @@ export class SimMemberMachine implements SimMember {
       disk,
       directories: { disk, first: SIM_NAME_DIRECTORY, journal: SIM_JOURNAL_DIRECTORY },
       history: this.history,
-      state: namenode && { ...namenode, machine, blocks, sizes: namenode.replication.engine && (() => ({})) },
+      state: namenode && { ...namenode, machine, blocks, persist: () => state.compact(replicator) },
       peers: {
         ...SIM_RAFT_SETTINGS,
         send: (messages) => this.send(messages),
@@ -307,9 +307,8 @@ export class SimMemberMachine implements SimMember {
         limits: { ...SIM_JOURNAL_LIMITS, applyCount: this.endpoint % 2 === 0 ? 8 : 1 },
       },
       versions: world.upgrade.versionsOf(machine),
-      canRejoin: true,
       scrubIntervalMs: SCRUB_MS,
-      certificateExpiryMs: () => undefined,
+      details: () => ({}),
     });
     // After a mere power cut, a true sole voter would need `rfs restore --in-place`, which is not simulated.
     if (this.hasLostWrites && replicator.isSoleVoter) {
@@ -322,7 +321,18 @@ export class SimMemberMachine implements SimMember {
       ? undefined
       : new SimNamenodeProcess(world, this, process, replicator, replicatedLog, machine, blocks, loaderPace, defer);
     const verified = namenode?.store;
-    this.running = { process, replicator, machine, store, verified, integrity, membershipManager, source, server };
+    this.running = {
+      process,
+      replicator,
+      machine,
+      store,
+      verified,
+      integrity,
+      membershipManager,
+      source,
+      server,
+      onReport,
+    };
     this.id = replicator.self;
     if (!this.hasLostWrites) world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal);
     this.savedMap.load(this.running, blocks);
@@ -434,7 +444,7 @@ export class SimMemberMachine implements SimMember {
   }
 
   private broadcast(report: IntegrityReportProto): void {
-    const deliver = ({ integrity }: VolatileMemberState): void => integrity.onReport(report);
+    const deliver = ({ onReport }: VolatileMemberState): void => onReport(report);
     for (const to of this.world.members) if (to !== this) this.world.query(this, to, deliver, () => {});
   }
 

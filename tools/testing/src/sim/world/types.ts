@@ -370,6 +370,7 @@ export interface VolatileMemberState {
   /** Undefined for a journal node. */
   readonly verified: VerifiedStore | undefined;
   readonly integrity: IntegrityMonitor;
+  readonly onReport: IntegrityMonitor['onReport'];
   readonly membershipManager: MembershipManager;
   /** Undefined for a journal node, which has no state. */
   readonly source: RaftSnapshotSource | undefined;
