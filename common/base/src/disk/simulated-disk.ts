@@ -81,6 +81,12 @@ export class SimulatedDisk implements Disk {
     this.fileAt(path).damage(position, mask);
   }
 
+  /** Makes each read that includes the byte at `position` of a file fail with EIO. */
+  makeUnreadable(path: string, position: number): void {
+    const content = this.fileAt(path);
+    content.unreadable = [...content.unreadable, position];
+  }
+
   list(directory: string): string[] {
     this.mustBeOn();
     const node = this.lookUp(directory);
@@ -299,6 +305,8 @@ class SimulatedFile implements DiskFile, Waiting {
 
   readSync(into: Uint8Array, position: number): number {
     this.mustBeOpen();
+    if (this.content.unreadable.some((at) => at >= position && at < position + into.length))
+      throw diskError('EIO', 'read', this.path);
     return this.content.read(into, position);
   }
 

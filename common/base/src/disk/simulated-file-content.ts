@@ -23,6 +23,9 @@ export class SimulatedFileContent {
   /** Writes that were requested but not completed. After a power loss, any part of them may be on the disk. */
   private readonly underWay: UnsyncedChange[][] = [];
 
+  /** The positions of bytes that cannot be read, until the file is truncated before them. */
+  unreadable: readonly number[] = [];
+
   get size(): number {
     return this.cached.length;
   }
@@ -49,6 +52,7 @@ export class SimulatedFileContent {
   }
 
   cut(length: number): void {
+    this.unreadable = this.unreadable.filter((position) => position < length);
     this.change({ cut: true, position: length, bytes: new Uint8Array(0) });
   }
 
@@ -111,6 +115,7 @@ export class SimulatedFileContent {
     });
     found.setLength(length);
     const content = new SimulatedFileContent();
+    content.unreadable = this.unreadable;
     content.cached = found;
     content.durable = found.copy();
     return content;

@@ -27,3 +27,12 @@ export function ignoreLostWriteBug({ running }: SimMember): void {
   const { core } = replicatorInternalsOf((running as VolatileMemberState).replicator);
   if (core !== undefined) Object.assign(raftMemberInternalsOf(core), { recovery: undefined });
 }
+
+/** Drops unreadable entries as soon as they are applied, although a power loss may leave an older store. */
+export function dropUnsyncedDamageBug({ running }: SimMember): void {
+  const { replicator } = running as VolatileMemberState;
+  Object.defineProperty(replicator.retention, 'durableIndex', {
+    configurable: true,
+    get: () => replicator.appliedIndex,
+  });
+}

@@ -47,7 +47,13 @@ import {
   trustLocationHintsBug,
   uncoordinatedBackupBug,
 } from './federations.js';
-import { ignoreLostWriteBug, serveDamagedStateBug, skipDigestComparisonBug, skipRowChecksumsBug } from './integrity.js';
+import {
+  dropUnsyncedDamageBug,
+  ignoreLostWriteBug,
+  serveDamagedStateBug,
+  skipDigestComparisonBug,
+  skipRowChecksumsBug,
+} from './integrity.js';
 import {
   compactJournalToAppliedIndexBug,
   compactJournalToCommitIndexBug,
@@ -148,6 +154,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     events: 150_000,
     options: { ...SILENT_DAMAGE, focus: ['damage the last write', 'isolate'] },
     bugHooks: { inside: ignoreLostWriteBug },
+  },
+  {
+    name: 'integrity: unreadable entries are dropped before the store is synced',
+    events: 100_000,
+    options: { ...SILENT_DAMAGE, focus: ['unreadable sector'] },
+    bugHooks: { inside: dropUnsyncedDamageBug },
   },
   {
     name: 'a member forgets its vote in a restart',

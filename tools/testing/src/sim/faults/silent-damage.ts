@@ -1,4 +1,4 @@
-// Faults that change what a running member has stored, without an error from its disk.
+// Faults that change what a running member has stored, or make it unreadable.
 
 import type { SimulatedDisk } from '@rfs/base/disk';
 import type { Disk, Random } from '@rfs/base/env';
@@ -21,6 +21,20 @@ export function journalSegmentPaths(disk: Disk): string[] {
 
 function firstIndexOfNewestSegment(disk: Disk): number {
   return Number.parseInt(journalSegmentPaths(disk).at(-1)!.slice(-20, -4), 16);
+}
+
+/** Makes a byte of any segment of a running member unreadable. */
+export function makeJournalUnreadable(member: SimMember, random: Random): void {
+  const { disk, running } = member;
+  // Without its first entries, a member would not know its group.
+  if (running === undefined || running.replicator.firstIndex <= member.world.history.baseIndex + 1) return;
+  const paths = journalSegmentPaths(disk);
+  const path = paths[random.below(paths.length)]!;
+  const size = disk.open(path).size();
+  if (size === 0) return;
+  disk.makeUnreadable(path, random.below(size));
+  member.unreadablePath = path;
+  if (random.below(2) === 0) running.process.run(() => running.integrity.scrubber.force());
 }
 
 /** Flips a bit in the last frame. The leader, which may have the only other copy, often stops too. */

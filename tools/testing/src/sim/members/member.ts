@@ -72,6 +72,7 @@ export class SimMemberMachine implements SimMember {
   /** The journal of a journal node that joined late begins after this index: the others had no older entries. */
   private journalBegan = 0;
   corrupted = false;
+  unreadablePath: string | undefined;
   hasLostWrites = false;
   private readonly history = {
     current: EMPTY_INTEGRITY_HISTORY,
@@ -128,7 +129,11 @@ export class SimMemberMachine implements SimMember {
     const { running } = this;
     const isSpoiled =
       this.image.isSpoiled || running?.store.isSpoiled === true || running?.integrity.isTrusted === false;
-    return this.corrupted || this.hasLostWrites || isSpoiled;
+    return this.corrupted || this.hasLostWrites || this.hasUnreadableSegment || isSpoiled;
+  }
+
+  private get hasUnreadableSegment(): boolean {
+    return this.unreadablePath !== undefined && (this.disk.stopped || this.disk.exists(this.unreadablePath));
   }
 
   get isOn(): boolean {
@@ -139,6 +144,7 @@ export class SimMemberMachine implements SimMember {
     const { world } = this;
     const process = new SimProcess(world.scheduler, this.clock, (work) => this.guard(process, work));
     this.process = process;
+    this.hasLostWrites ||= this.hasUnreadableSegment;
     world.raftChecker.forget(this.id);
     this.guard(process, () => {
       world.bugHooks.beforeStart?.(this);
@@ -171,6 +177,7 @@ export class SimMemberMachine implements SimMember {
     this.imageDirectory = '';
     this.journalBegan = 0;
     this.corrupted = false;
+    this.unreadablePath = undefined;
     this.hasLostWrites = false;
     this.history.current = EMPTY_INTEGRITY_HISTORY;
   }
@@ -380,6 +387,13 @@ export class SimMemberMachine implements SimMember {
       },
       attach: (replicator) => replicator,
       compact: (replicator) => {
+        const { firstIndex, isFetching, loop } = replicator;
+        const isKept = isFetching || loop.damage !== undefined || firstIndex <= this.imageIndex + 1;
+        assertInvariant(
+          isKept,
+          'retention',
+          () => `${this.id} keeps entries from ${firstIndex}, its store has ${this.imageIndex}`,
+        );
         this.keepImage(this.running!);
         replicator.compactBelow((this.imageIndex + 1) as LogIndex);
       },
@@ -412,7 +426,8 @@ export class SimMemberMachine implements SimMember {
       const { name, message } = error as Error;
       if (error instanceof InvariantViolation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
-      else if (name === 'JournalCorruption' && this.corrupted) world.operator.lost(this);
+      else if (name === 'JournalCorruption' && (this.corrupted || (this.hasUnreadableSegment && !this.running)))
+        world.operator.lost(this);
       else throw new InvariantViolation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
     }
   }
@@ -422,8 +437,8 @@ export class SimMemberMachine implements SimMember {
     const expected = error.name === 'PowerLost' || DISK_FAULTS.includes((error as NodeJS.ErrnoException).code ?? '');
     assertInvariant(
       expected ||
-        (error.cause instanceof StoreCorruption && this.isHarmed) ||
-        (error.name === 'JournalCorruption' && this.corrupted),
+        (error instanceof StoreCorruption && error.isTotal && this.running?.replicator.isSoleVoter === true) ||
+        (error.name === 'JournalCorruption' && (this.corrupted || this.hasUnreadableSegment)),
       'fatal',
       () => `${this.id}: ${error.stack}`,
     );
