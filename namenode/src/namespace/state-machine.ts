@@ -2,7 +2,7 @@ import { AssertionFailure, assert } from '@rfs/base/assert';
 import { ByteReader } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
 import { LAST_RESERVED_BLOCK_ID, LAST_RESERVED_GENERATION_STAMP, ROOT_INODE_ID } from '@rfs/base/ids';
-import { RowMiss, RowMissScope, type Store, type StoreCorruption, type StoreSnapshot } from '@rfs/base/store';
+import { RowMiss, RowMissScope, type Store, StoreCorruption, type StoreSnapshot } from '@rfs/base/store';
 import { CommandKind } from '../generated/command.js';
 import { rangerPoliciesOf, StoredRangerPolicies } from './access-policies/stored-policies.js';
 import { applyErrorRefusal, EntryDefect, isDeterministicApplyError } from './apply-errors.js';
@@ -251,7 +251,8 @@ export class StateMachine {
    * refusal of each entry in `results`, and then sends the events. If this method throws, the store is unchanged, but
    * the data in memory is no longer valid, so the node must stop. A batch that writes much or triggers a bug ends early,
    * but has at least one entry. Then `results` is shortened to the entries that were applied. After a RowMiss nothing
-   * has changed, neither in the store nor in memory, and the batch can be applied again.
+   * has changed, neither in the store nor in memory, and the batch can be applied again; but see
+   * `StoreCorruption.isTotal`.
    */
   applyBatch(entries: readonly CommittedEntry[], results: unknown[]): void {
     assert(!this.broken, 'a batch after one that failed');
@@ -291,7 +292,8 @@ export class StateMachine {
       leases.loadSome(this.store, Number.POSITIVE_INFINITY);
       this.reopen(leases);
     } catch (cause) {
-      // This must not pass for a RowMiss, because the data in memory is incomplete now.
+      // The data in memory is incomplete now, so this must not pass for an ordinary RowMiss.
+      if (cause instanceof StoreCorruption) throw Object.assign(cause, { isTotal: true });
       throw new Error(`a batch could not be rolled back: ${(cause as Error).message}`, { cause });
     }
   }
@@ -321,6 +323,7 @@ export class StateMachine {
    * @param refusal the result of the commands, which are then not executed
    */
   private tryApply(entries: readonly CommittedEntry[], results: unknown[], refusal?: Refusal): EntryDefect | undefined {
+    const { appliedIndex, appliedTerm } = this;
     this.decisions.clear();
     this.resume();
     this.broken = true;
@@ -328,6 +331,8 @@ export class StateMachine {
       this.applyInOneTransaction(entries, results, refusal);
     } catch (error) {
       if (!(error instanceof EntryDefect || error instanceof RowMiss)) throw error;
+      // The position must be right even if the rollback fails.
+      Object.assign(this.view.state, { appliedIndex, appliedTerm });
       this.rollBack();
       if (error instanceof RowMiss) throw error;
       return error;

@@ -5,7 +5,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { loadConfig, namenodeOptions, securityOptions } from '@rfs/base/config';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
-import { checkNoSecurityDowngrade, clusterSecretPath, openClusterSecret } from './cluster-secret.js';
+import {
+  checkClusterSecret,
+  checkNoSecurityDowngrade,
+  clusterSecretPath,
+  openClusterSecret,
+} from './cluster-secret.js';
 
 function scratch(t: TestContext): string {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-secret-'));
@@ -59,4 +64,17 @@ test('a node that has run in secure mode starts in insecure mode only with an ex
   assert.throws(() => start('simple'), /belongs to a secure cluster.*delete .*closed/);
   rmSync(join(directory, 'closed'));
   start('simple');
+});
+
+test('a damaged secret is refused, and a rotated one is accepted', (t) => {
+  const directory = scratch(t);
+  const check = (text: string, known?: number[]): number[] => {
+    writeFileSync(clusterSecretPath(config(), directory), text);
+    return checkClusterSecret(config(), directory, known);
+  };
+  const old = '0123456789abcdef'.repeat(4);
+  const known = check(`${old}\n`);
+  for (const text of [old, 'fedcba9876543210'.repeat(4)]) check(text, known);
+  for (const text of [old.replace('0', '1'), `${old}J`, old.slice(0, 40), '\0'.repeat(65)])
+    assert.throws(() => check(text, known), /cluster-secret is damaged/);
 });

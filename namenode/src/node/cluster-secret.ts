@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { crc32c } from '@rfs/base/checksum';
 import { type Config, isSecure, namenodeOptions as options } from '@rfs/base/config';
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
@@ -7,6 +8,8 @@ import { NODE_METADATA_FILES } from './storage/directories/files.js';
 
 /** The minimum length of a secret. Generated secrets have twice as many characters. */
 const MIN_CHARACTERS = 32;
+/** The checksums are stored apart from the secret, so they must reveal little of it. */
+const CHECKSUM_MASK = 0xffff;
 
 /** The file that holds the secret of this node's cluster. */
 export function clusterSecretPath(config: Config, directory: string): string {
@@ -36,6 +39,26 @@ export function openClusterSecret(config: Config, directory: string, bootstraps:
     writePrivateFile(path, `${text}\n`);
   }
   return new ClusterSecret(text, { encrypts: isSecure(config) });
+}
+
+/**
+ * Returns a short checksum for the beginning of the secret, and one for the rest. Operators write its file, so that
+ * has no checksum of its own. A new secret is ASCII text, and differs from the `known` one in both parts.
+ * Throws StartRefused after any other change.
+ */
+export function checkClusterSecret(config: Config, directory: string, known: readonly number[] = []): number[] {
+  const path = clusterSecretPath(config, directory);
+  const text = readPrivateText(path)?.trim() ?? '';
+  const length = MIN_CHARACTERS / 2;
+  const checksums = [text.slice(0, length), text.slice(length)].map(
+    (part) => crc32c(Buffer.from(part)) & CHECKSUM_MASK,
+  );
+  const changed = known.filter((checksum, at) => checksum !== checksums[at]).length;
+  if (changed === 0 || (changed === known.length && /^[\s -~]*$/.test(text))) return checksums;
+  throw new StartRefused(
+    `${path} is damaged: it is neither the previous cluster secret nor an entirely new one. Copy the file from another ` +
+      'member, or rotate the secret with "openssl rand -hex 32"',
+  );
 }
 
 /**

@@ -1,5 +1,6 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { type Failure, FailureError } from '@rfs/base/failure';
+import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
 import { RowMiss, type Store } from '@rfs/base/store';
@@ -18,6 +19,7 @@ import {
   storagePolicyOf,
 } from '../namespace/index.js';
 import type { ReplicatedLog } from '../runtime/index.js';
+import type { StoreLocation } from '../store/index.js';
 import { blockManagerConfig, defaultStoragePolicy } from './config.js';
 import type { NamenodeEnv } from './env.js';
 import { fetchClusterIdentity } from './federation/root-group.js';
@@ -45,6 +47,8 @@ export interface NamenodeCore extends RaftMember {
   readonly nodeMetrics: NamenodeMetrics;
   /** Why this node's state must not be read by work that bypasses the router, such as an export; undefined if it may. */
   checkState(): Failure | undefined;
+  /** Takes an error of another thread that reads the store at `location`. Records damage, unless that store was replaced. */
+  reportReadError(error: Error, location: StoreLocation): void;
   /** Must complete before the replicator creates a group. Throws StartRefused. */
   prepareBootstrap(): Promise<void>;
 }
@@ -104,10 +108,18 @@ export async function openNamenodeCore(
   const nodeMetrics = new NamenodeMetrics(metrics);
   const { additional } = nodeConfig;
   let fetched: ClusterIdentity | undefined;
+  const persist = (index: number): void => {
+    state.requireCheckpoint?.(index);
+    if (state.checkpointIndex() < index) return;
+    state.store.whenDurable((error) => {
+      if (error === null) member.replicator.compactBelow((index + 1) as LogIndex);
+      else env.log.warn('the store could not be flushed, so damaged entries of the journal are kept', { error });
+    });
+  };
   const base = {
     directories,
     history,
-    state: { ...state, blocks },
+    state: { ...state, blocks, persist },
     observer: nodeMetrics,
     bootstraps,
     bootstrap: () => bootstrapCommand(config, env, additional?.name, fetched),
@@ -131,6 +143,9 @@ export async function openNamenodeCore(
   return {
     ...member,
     prepareBootstrap,
+    reportReadError: (error, location) => {
+      if (!isLocal || location === state.location) state.store.report(error);
+    },
     checkState: () => {
       if (member.replicator.isWithdrawn)
         return failure('RetriableException', `${member.group.fault}; use another namenode`);

@@ -59,6 +59,8 @@ export interface PinnedNamespaceAccess {
   readonly location: () => StoreLocation;
   /** Calls back when everything that has been applied is durable. */
   readonly whenDurable: (done: (error: Error | null) => void) => void;
+  /** See `NamenodeCore.reportReadError`. */
+  readonly reportReadError: (error: Error, location: StoreLocation) => void;
   /** Reads the rows of all nameservices at one epoch. */
   readonly backups: Pick<BackupService, 'take'>;
   /** The name directories that have not failed. */

@@ -24,7 +24,7 @@ import {
   type ReplicationObserver,
 } from '../consensus/replicator/index.js';
 import type { AssignmentProto } from '../generated/load.js';
-import { checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
+import { checkClusterSecret, checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
 import { openConflictingGroupMonitor } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
 import { type AssembledMember, assembleMember, type MemberDeps, type MemberState } from './member.js';
@@ -75,6 +75,7 @@ export async function openRaftMember(
   const directory = directories.first;
   checkNoSecurityDowngrade(config, directory);
   const secret = openClusterSecret(config, directory, base.bootstraps && nodeConfig.additional === undefined);
+  const secretChecksums = checkClusterSecret(config, directory, history.current.secretChecksums);
   const callerFor = (component: string): MemberRpcContext => ({
     user,
     secret,
@@ -152,6 +153,12 @@ export async function openRaftMember(
   checkOwnJournal(replicator, nodeConfig, directory);
   if (nodeConfig.contacts.length > 0) checkSoleVoterJournalIntact(replicator, directories.journal);
   replicator.watch(() => links.follow(group.roster));
+  replicator.watch(() => {
+    const others = group.members.filter(({ id }) => id !== group.self);
+    // A member that is catching up sees the rosters from before it joined.
+    if (replicator.leader === 0 || others.length === group.members.length) return;
+    history.update({ secretChecksums, contacts: others.map(peerAddress), ...(group.votes && { isRejoining: false }) });
+  });
   replicator.watch(leaderLogger(replicator, log, env.roleChanged));
   const member = {
     ...assembled,

@@ -24,7 +24,7 @@ import { openRaftMember, startRaftGroupJoiner } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
 import { logInMember } from './login.js';
 import type { RunningNamenode } from './node.js';
-import { nodeConfigOf } from './node-config.js';
+import type { NodeConfig } from './node-config.js';
 import { httpAddress, rpcAddress } from './ports/addresses.js';
 import { httpHosts, httpPorts } from './ports/http.js';
 import { openPeerServer } from './ports/peer-server.js';
@@ -39,12 +39,11 @@ import { callbackToPromise } from './storage/journal-trimmer.js';
  * Throws StartRefused if no other members are configured.
  */
 export function startJournalNode(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
-  return withJournalRepair(config, system, (env) => startMember(config, env));
+  return withJournalRepair(config, system, (nodeConfig) => startMember(config, system, nodeConfig));
 }
 
-async function startMember(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
+async function startMember(config: Config, system: NamenodeEnv, nodeConfig: NodeConfig): Promise<RunningNamenode> {
   const { clock, log } = system;
-  const nodeConfig = nodeConfigOf(config);
   if (nodeConfig.contacts.length === 0) {
     throw new StartRefused(`a journal node needs namenodes in its group, but ${options.peers.key} names none`);
   }

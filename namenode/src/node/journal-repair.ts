@@ -3,73 +3,54 @@ import { pause } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { RpcClientIdentity } from '@rfs/protocol/rpc';
-import { isStateSafeToCopy } from '../consensus/integrity/index.js';
+import { EMPTY_INTEGRITY_HISTORY, isStateSafeToCopy } from '../consensus/integrity/index.js';
 import { JournalCorruption } from '../consensus/journal/index.js';
 import { describeAllMembers } from '../consensus/peers/index.js';
 import type { DescribeGroupResponseProto } from '../generated/raft.js';
 import { openClusterSecret } from './cluster-secret.js';
 import type { NamenodeEnv } from './env.js';
-import { nodeConfigOf } from './node-config.js';
-import { INTEGRITY_HISTORY_FILE, JOURNAL_DIRECTORY_NAME } from './storage/directories/files.js';
-import { lockNameDirectories } from './storage/directories/name-directories.js';
+import { type NodeConfig, nodeConfigOf } from './node-config.js';
+import { JOURNAL_DIRECTORY_NAME } from './storage/directories/files.js';
+import { lockNameDirectories, nameDirectoriesOf } from './storage/directories/name-directories.js';
+import { IntegrityHistoryFile, writeIntegrityHistory } from './storage/integrity-history-file.js';
 import { quarantineDamagedFiles } from './storage/store-check.js';
 
 const RETRY_MS = 500;
 const ATTEMPTS_PER_LINE = 60;
 
-interface Running {
-  close(): Promise<void>;
-}
-
 /**
- * Runs a member, and replaces its journal if that is damaged before its last write. Such a member cannot know what it
- * has promised, so it sets its files aside and joins again under a new Raft id. Rejects with JournalCorruption if no other
- * members are configured.
- * @param start must release all that it has opened if it fails. `isFirst` is false for a later start
+ * Starts a member, and replaces its journal if a part that it needs is damaged. Such a member cannot know what it has
+ * promised, so it sets its files aside and joins again under a new Raft id. Rejects with JournalCorruption if it knows no
+ * other members.
+ * @param start must release all that it has opened if it fails
  */
-export async function withJournalRepair<Node extends Running>(
+export async function withJournalRepair<Node>(
   config: Config,
   env: NamenodeEnv,
-  start: (env: NamenodeEnv, isFirst: boolean) => Promise<Node>,
+  start: (nodeConfig: NodeConfig, isRejoining: boolean) => Promise<Node>,
 ): Promise<Node> {
-  const { contacts } = nodeConfigOf(config);
-  if (contacts.length === 0) return start(env, true);
-  const stop = new AbortController();
-  const begin = async (isFirst: boolean): Promise<Node | undefined> => {
-    try {
-      return await start({ ...env, fatal }, isFirst);
-    } catch (error) {
-      if (!(error instanceof JournalCorruption)) throw error;
-      await setAsideWhenLed(config, env, error, stop.signal);
-      return stop.signal.aborted ? undefined : begin(false);
-    }
-  };
-  const fatal = (error: Error): void => {
-    if (!(error instanceof JournalCorruption)) env.fatal(error);
-    else if (!stop.signal.aborted) {
-      // The start finds the damage again, unless a redundant name directory has an intact journal.
-      env.log.error('this member restarts because its journal is damaged', { error });
-      current = current.then((node) => node?.close()).then(() => begin(false));
-      current.catch(env.fatal);
-    }
-  };
-  let current = begin(true);
-  const close = async (): Promise<void> => {
-    stop.abort();
-    await (await current)?.close();
-  };
-  return { ...((await current) as Node), close };
+  const configured = nodeConfigOf(config);
+  const history = new IntegrityHistoryFile(nameDirectoriesOf(config)[0] as string, env.log);
+  const { contacts: remembered = [], isRejoining = false } = history.current;
+  const contacts = [...new Set([...configured.contacts, ...remembered])];
+  const inGroup = { ...configured, contacts, isAlone: false };
+  try {
+    return await start(isRejoining ? inGroup : configured, isRejoining);
+  } catch (error) {
+    if (!(error instanceof JournalCorruption) || contacts.length === 0) throw error;
+    await setAsideWhenLed(config, env, inGroup, error);
+    return start(inGroup, true);
+  }
 }
 
 /** Changes nothing until a namenode with a trusted state leads a quorum without this member. */
 async function setAsideWhenLed(
   config: Config,
   env: NamenodeEnv,
+  { contacts, node }: NodeConfig,
   damage: JournalCorruption,
-  stop: AbortSignal,
 ): Promise<void> {
   const { clock, log, user, random, disk } = env;
-  const { contacts, node } = nodeConfigOf(config);
   const lock = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   try {
     const directories = await lockNameDirectories(config, env, lock);
@@ -82,17 +63,18 @@ async function setAsideWhenLed(
           reason: damage.message,
         });
       const responses = await describeAllMembers(caller, contacts);
-      if (stop.aborted) return;
       if (responses.some(({ response }) => !isFailure(response) && leadsWithout(response, node.name))) break;
-      await pause(clock, RETRY_MS, stop);
+      await pause(clock, RETRY_MS);
     }
+    // Without this record, a node whose configuration names no other members would create a new file system.
+    writeIntegrityHistory(directories[0] as string, { ...EMPTY_INTEGRITY_HISTORY, contacts, isRejoining: true });
     for (const directory of directories) {
       // The journal goes last. After a crash in between, the next start finds its damage again.
       const states = disk
         .list(directory)
         .filter((name) => /^(installed-state|state-|store$)/.test(name))
         .sort();
-      await quarantineDamagedFiles(env, directory, [...states, JOURNAL_DIRECTORY_NAME, INTEGRITY_HISTORY_FILE]);
+      await quarantineDamagedFiles(env, directory, [...states, JOURNAL_DIRECTORY_NAME]);
     }
   } finally {
     await lock.close();

@@ -13,7 +13,7 @@ import { startRaftGroupJoiner, transferLeadership } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
 import { logInMember } from './login.js';
 import { checkFeatureSettings } from './missing-features.js';
-import { nodeConfigOf } from './node-config.js';
+import type { NodeConfig } from './node-config.js';
 import { discardRestoredState } from './offline/stopped-node.js';
 import { openServices } from './open-services.js';
 import { openHttpServer } from './ports/http-server.js';
@@ -41,17 +41,18 @@ export async function startNamenode(
   bootstrap = false,
 ): Promise<RunningNamenode> {
   checkFeatureSettings(config, features);
-  if (!config.get(options.isSpare))
-    return withJournalRepair(config, system, (env, isFirst) =>
-      startMember(config, env, features, bootstrap && isFirst),
+  const start = (removed?: () => void): Promise<RunningNamenode> =>
+    withJournalRepair(config, system, (nodeConfig, isRejoining) =>
+      startMember(config, system, nodeConfig, features, bootstrap && !isRejoining && removed === undefined, removed),
     );
-  return runSpareNamenode(config, system, (removed) => startMember(config, system, features, false, removed));
+  return config.get(options.isSpare) ? runSpareNamenode(config, system, start) : start();
 }
 
 /** @param removed only for a spare; called when its group has removed it */
 async function startMember(
   config: Config,
   system: NamenodeEnv,
+  nodeConfig: NodeConfig,
   features: readonly NamenodeFeature[],
   bootstrap: boolean,
   removed?: () => void,
@@ -59,7 +60,6 @@ async function startMember(
   const { clock, log } = system;
   const lifecycle = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   const env = await logInMember(config, system, lifecycle);
-  const nodeConfig = nodeConfigOf(config);
   const alone = nodeConfig.isAlone;
   // The services are built on the core, and the core reports to them once the replicator has started.
   const listener: NamenodeStateListener = {
@@ -108,7 +108,7 @@ async function startMember(
       log.warn('another member was restored from the same backup; this node deletes its own copy and joins that group');
       await lifecycle.close();
       await discardRestoredState(config, system);
-      return startMember(config, system, features, false, removed);
+      return startMember(config, system, nodeConfig, features, false, removed);
     }
     const leads = running.begin();
     const { datanodes } = running.services;

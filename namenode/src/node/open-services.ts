@@ -152,11 +152,7 @@ export async function openServices(
     metaFiles: new MetaSaveDirectory(env.disk, logDirectory(config, core.directories.first)),
     saveNamespace: (done) => trimmer.save(done),
     openReader: () =>
-      new WorkerBackupReader(
-        state.location,
-        (done) => flushStoreForReaders(core, done),
-        () => core.integrity.scrubber.force(),
-      ),
+      new WorkerBackupReader(state.location, (done) => flushStoreForReaders(core, done), core.reportReadError),
     forwarder,
     clusterId,
     links: new FederationRpcLinks({ clock, log, identity, user, secret: core.secret }),

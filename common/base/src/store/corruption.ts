@@ -10,6 +10,8 @@ export class StoreCorruption extends RowMiss {
   readonly finding: string;
   /** Set if another namenode may be able to serve the call that needed the row. */
   canFailOver = false;
+  /** Set if the state in memory could not be reloaded, so that not even intact rows may be served. */
+  isTotal = false;
 
   constructor(finding: string) {
     super();

@@ -1,4 +1,5 @@
 export { addon, addonUnavailableReason } from './addon.js';
+export { bootId } from './boot-id.js';
 export { systemClock, unrefClock } from './clock.js';
 export { usableCores } from './cores.js';
 export { loadKoffi } from './koffi.js';

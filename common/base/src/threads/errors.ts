@@ -2,13 +2,14 @@ import { AssertionFailure } from '../assert/index.js';
 import { MalformedBytes } from '../bytes/index.js';
 import { ConfigError } from '../config/index.js';
 import { Failure, FailureError, NewerRelease, StartRefused } from '../failure/index.js';
+import { StoreCorruption } from '../store/index.js';
 
 /** Classes by a name that both threads use. A class's own name will not do, because the bundler may change it. */
 export type ErrorClassesByName = Readonly<Record<string, { readonly prototype: object }>>;
 
 const COMMON: ErrorClassesByName = {
   ...{ Error, TypeError, RangeError, AssertionFailure, MalformedBytes, ConfigError },
-  ...{ Failure, FailureError, StartRefused, NewerRelease },
+  ...{ Failure, FailureError, StartRefused, NewerRelease, StoreCorruption },
 };
 
 /** An error or a Failure on its way to another thread. */

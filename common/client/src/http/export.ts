@@ -93,6 +93,17 @@ export async function requestFromLeader(
   return JSON.parse(text);
 }
 
+/**
+ * Runs a whole download again if it has failed with an IOException. A namenode that has met damage on the way refuses
+ * the second request, so another namenode serves it, or the error names the damage.
+ */
+export function repeatFailedDownload<Result>(attempt: () => Promise<Result>): Promise<Result> {
+  return attempt().catch((error) => {
+    if (error instanceof FailureError && error.failure.code === 'IOException') return attempt();
+    throw error;
+  });
+}
+
 function download(client: NamenodeHttpContext, path: string, what: string) {
   return tryEachNamenode(client, async (address) => {
     const url = client.http.urlOf(address, path);
@@ -144,7 +155,8 @@ async function request(
     const index = headers.get('x-rfs-index');
     const time = headers.get('x-rfs-time');
     const tag = headers.get('etag') ?? '';
-    if (response.ok && index !== null && time !== null) return { index, time, tag, bytes: bodyOf(response) };
+    if (response.ok && index !== null && time !== null)
+      return { index, time, tag, bytes: bytesIn(response, `the export from ${url.host}`) };
     return new FailureError(parseRemoteException(await response.text(), `${url.host} responded with status ${status}`));
   } catch (error) {
     return new FailureError(fetchErrorToRefusal(error, url.host));

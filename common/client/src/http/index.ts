@@ -12,6 +12,7 @@ export {
   fetchFsImage,
   type NamenodeHttpContext,
   openNamespaceExport,
+  repeatFailedDownload,
   requestFromLeader,
 } from './export.js';
 export { describeFetchError, fetchErrorToRefusal, parseRemoteException } from './refusal.js';

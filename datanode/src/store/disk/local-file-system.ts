@@ -4,6 +4,7 @@ import { resolve as absolute, dirname } from 'node:path';
 import { unreachable } from '@rfs/base/assert';
 import { pushAll } from '@rfs/base/collections';
 import { catchFileNotFound, descriptorLimit, lockDirectory } from '@rfs/base/disk';
+import { bootId } from '@rfs/base/system';
 import type { Disk } from './disk.js';
 import { DiskFile } from './disk-file.js';
 import { rollBackFileOperations } from './file-operations.js';
@@ -132,10 +133,7 @@ export function createLocalFileSystem(diskOf: (path: string) => Disk, client: st
       // If the disk has failed, its lock is released when the process exits.
       return { release: async () => void (scheduler.failure ?? (await run(path, () => lock.release()))) };
     },
-    async bootId() {
-      const text = fsp.readFile('/proc/sys/kernel/random/boot_id', 'utf8');
-      return (await catchFileNotFound<string | undefined>(text, undefined))?.trim();
-    },
+    bootId: async () => bootId(),
     descriptorLimit,
   };
   return files;

@@ -4,7 +4,7 @@ import type { Command, CommandContext } from '@rfs/cli/contract';
 import { openMetadataExportClient, takeGenericOptions } from '@rfs/cli/hadoop';
 import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
 import { restrictStdoutFileToOwner, StandardInput } from '@rfs/cli/terminal';
-import { fetchBackup } from '@rfs/client/http';
+import { fetchBackup, repeatFailedDownload } from '@rfs/client/http';
 import { checkBackup, readBackup } from '@rfs/namenode/node';
 import yargs from 'yargs';
 import { saveBackup } from '../save.js';
@@ -42,7 +42,7 @@ async function run(args: readonly string[], context: CommandContext): Promise<nu
   const fetch = () => fetchBackup(openMetadataExportClient(generic, context, '/').client);
   const work = found.verify
     ? () => (isStream ? verifyInput() : readBackup(path))
-    : async () => (isStream ? toOutput(fetch) : saveBackup(path, await fetch()));
+    : () => (isStream ? toOutput(fetch) : repeatFailedDownload(async () => saveBackup(path, await fetch())));
   const summary = await work();
   const text = found.json
     ? JSON.stringify(summary)

@@ -6,7 +6,7 @@ import type { GenericOptions } from '@rfs/cli/hadoop';
 import { openMetadataExportClient } from '@rfs/cli/hadoop';
 import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
 import { isBrokenPipe } from '@rfs/cli/terminal';
-import { openNamespaceExport } from '@rfs/client/http';
+import { openNamespaceExport, repeatFailedDownload } from '@rfs/client/http';
 import yargs from 'yargs';
 import { SQL_TABLE_SCHEMAS } from '../sql/index.js';
 import { BACKUP_FILE_CLI_OPTION, withBackupTables } from './backup.js';
@@ -51,10 +51,13 @@ export async function runExportCommand(
     return openNamespaceExport(client, { ...wanted, path });
   };
   await withBackupTables(found.backup, context, async (backup) => {
-    const { bytes, index, time } = backup?.export(wanted) ?? (await fromCluster());
-    if (output === undefined) return toStandardOutput(bytes);
-    await writeFileAtomically(resolve(workingDirectory, output), bytes);
-    terminal.err(`${output} shows the namespace of ${time} (log index ${index}).\n`);
+    const open = async () => backup?.export(wanted) ?? fromCluster();
+    if (output === undefined) return toStandardOutput((await open()).bytes);
+    await repeatFailedDownload(async () => {
+      const { bytes, index, time } = await open();
+      await writeFileAtomically(resolve(workingDirectory, output), bytes);
+      terminal.err(`${output} shows the namespace of ${time} (log index ${index}).\n`);
+    });
   });
   return 0;
 }

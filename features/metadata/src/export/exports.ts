@@ -44,6 +44,8 @@ export interface ExportDeps {
   readonly location: () => StoreLocation;
   /** Calls back when everything that was applied until now is on disk. */
   readonly whenDurable: (done: (error: Error | null) => void) => void;
+  /** Receives the errors of a thread, among them the damage that it finds. */
+  readonly reportReadError?: (error: Error, location: StoreLocation) => void;
   readonly blocks: Pick<BlockManager, 'scanLocations' | 'safeMode'>;
   /** Receives the decision of the access policies that has refused an export. */
   readonly audit: (denial: AccessDecision) => void;
@@ -80,8 +82,12 @@ export class NamespaceExporter {
       if (error instanceof FailureError) listener.refused(error.failure);
       else if (error !== null) listener.failed(error);
       else if (!demand.isStopped) {
+        const location = this.deps.location();
         this.inThread(listener, demand, [], (thread) =>
-          thread.call('run', this.deps.location(), request, demand.stopped),
+          thread.call('run', location, request, demand.stopped).catch((cause: Error) => {
+            this.deps.reportReadError?.(cause, location);
+            throw cause;
+          }),
         );
       }
     });

@@ -16,10 +16,11 @@ export const metadataNamenodeFeature: NamenodeFeature = {
   name: 'metadata',
   routeAccess: { user: '/api/v1/export /api/v1/query /api/v1/questions' },
   start({ config, env, api, service, state, blocks, scheduler }) {
-    const { location, whenDurable } = state;
+    const { location, whenDurable, reportReadError } = state;
     const exports = new NamespaceExporter({
       location,
       whenDurable,
+      reportReadError,
       blocks,
       scheduler,
       audit: (denial) => state.auditDenial('export', denial),

@@ -35,7 +35,7 @@ export interface IntegrityHistory {
   starts: number;
   /** The last starts that followed a crash, since the last clean stop. */
   crashesMs: number[];
-  /** The number of crashes since the last scrub. Damage may have caused them. */
+  /** The number of crashes since the last scrub that damage may have caused. */
   unexplainedCrashes: number;
   /** True from the discovery of damage in the store until its repair. */
   isDamaged: boolean;
@@ -43,6 +43,14 @@ export interface IntegrityHistory {
   isJournalDamaged?: boolean;
   /** False after a clean stop. */
   isRunning: boolean;
+  /** Identifies the start of the machine before the last start of the member. */
+  bootId?: string | undefined;
+  /** The member addresses of the other members, for a member that loses its journal. */
+  contacts?: readonly string[];
+  /** True from the loss of the journal until the member votes again. */
+  isRejoining?: boolean;
+  /** The checksums of the cluster secret with which the member has last had a leader. */
+  secretChecksums?: readonly number[];
 }
 
 /** The durable place of an IntegrityHistory. */
@@ -63,14 +71,19 @@ export const EMPTY_INTEGRITY_HISTORY: Readonly<IntegrityHistory> = {
 /** A member keeps restarting if it has crashed this often within the window. */
 export const CRASH_LOOP_THRESHOLD = { count: 3, windowMs: 10 * 60_000 } as const;
 
-/** The changes of the history at a start. */
-export function integrityHistoryAtStart(before: IntegrityHistory, nowMs: number): Partial<IntegrityHistory> {
+/** The changes of the history at a start. A damaged store can end the process, but cannot restart the machine. */
+export function integrityHistoryAtStart(
+  before: IntegrityHistory,
+  nowMs: number,
+  bootId: string | undefined,
+): Partial<IntegrityHistory> {
   const starts = before.starts + 1;
-  if (!before.isRunning) return { starts, isRunning: true, crashesMs: [] };
+  if (!before.isRunning) return { starts, bootId, isRunning: true, crashesMs: [] };
   return {
     starts,
+    bootId,
     crashesMs: [...before.crashesMs, nowMs].slice(-CRASH_LOOP_THRESHOLD.count),
-    unexplainedCrashes: before.unexplainedCrashes + 1,
+    unexplainedCrashes: before.unexplainedCrashes + (bootId === before.bootId ? 1 : 0),
   };
 }
 

@@ -31,8 +31,8 @@ export interface IntegrityMonitoredState {
   readonly machine: { readonly appliedIndex: number };
   /** True for a remote store. */
   readonly isShared: boolean;
-  /** Begins to make all applied entries durable, also in the checkpoints, so that the journal no longer needs them. */
-  readonly persist: () => void;
+  /** Begins to make the applied entries up to `index` durable, also in the checkpoints, and then to call `compactBelow`. */
+  readonly persist: (index: number) => void;
   /** Called when `IntegrityMonitor.isTrusted` changes. */
   readonly onTrustChanged: (isTrusted: boolean) => void;
 }
@@ -229,11 +229,7 @@ export class IntegrityMonitor {
     const { reports } = this;
     const { divergedMs = Number.NEGATIVE_INFINITY } = history.current;
     const { damage } = replicator.journalChecks;
-    const stageOf = (index: number) => {
-      if (index <= replicator.retention.durableIndex) return 'durable';
-      return index <= replicator.appliedIndex ? 'applied' : 'unapplied';
-    };
-    const stage = damage && stageOf(damage.lastIndex);
+    const stage = damage && this.stageOf(damage.lastIndex);
     return {
       isStoreDamaged: this.storeDamage !== undefined,
       rejectedBy: this.rejectedBy,
@@ -246,10 +242,18 @@ export class IntegrityMonitor {
       peerState: reports.bestState,
       hasDivergedRecently: clock.nowMs() - divergedMs < RECURRENCE_MS,
       damagedEntries: stage === 'durable' && this.scrubber.passedWith === damage?.cause ? 'verified' : stage,
-      delaysJournalNode: reports.present.some(
-        ({ damagedIndex }) => damagedIndex && stageOf(damagedIndex) === 'applied',
-      ),
+      delaysJournalNode: this.indexAwaitedByJournalNode() !== undefined,
     };
+  }
+
+  private stageOf(index: number): IntegrityFacts['damagedEntries'] {
+    const { retention, appliedIndex } = this.deps.replicator;
+    if (index <= retention.durableIndex) return 'durable';
+    return index <= appliedIndex ? 'applied' : 'unapplied';
+  }
+
+  private indexAwaitedByJournalNode(): number | undefined {
+    return this.reports.present.find(({ damagedIndex = 0 }) => this.stageOf(damagedIndex) === 'applied')?.damagedIndex;
   }
 
   /** Carries out the part of the reaction that cannot wait. It may be called in the middle of a read of the store. */
@@ -330,10 +334,11 @@ export class IntegrityMonitor {
 
   private repairJournal(step: IntegrityReaction['journal']): void {
     const { replicator, state, log } = this.deps;
-    if (step === 'persist') state?.persist();
+    const { damage } = replicator.journalChecks;
+    if (step === 'persist') state?.persist(this.indexAwaitedByJournalNode() ?? damage!.lastIndex);
     else if (step === 'scrub') this.scrubber.hurry();
     else if (step === 'drop') {
-      const { cause, lastIndex } = replicator.journalChecks.damage!;
+      const { cause, lastIndex } = damage!;
       log.warn('dropping damaged entries of the journal; check the disk', { path: cause.path, lastIndex });
       this.repairCount++;
       replicator.retention.dropDamage();

@@ -324,7 +324,9 @@ describe('damage and failing disks', () => {
       const { journal } = opened(disk);
       Array.from(journal.scrub());
       disk.damage(only(disk), (size + at) % size);
-      assert.throws(() => Array.from(journal.scrub()), JournalCorruption);
+      assert.equal(journal.damage?.cause.path, undefined);
+      Array.from(journal.scrub());
+      assert.equal(journal.damage?.cause.path, only(disk));
       if (at > 0) assert.throws(() => opened(disk), JournalCorruption, 'a damaged version is no newer release');
     }
   });
@@ -353,7 +355,7 @@ describe('damage and failing disks', () => {
     assert.deepEqual(formatJournalEntries(opened(disk, options).journal), [`1.2:${'z'.repeat(80)}`]);
   });
 
-  test('a damaged header, a missing segment and a segment of another journal prevent the start', () => {
+  test('a damaged header, a missing segment and a segment of another journal prevent the start before the commit', () => {
     const options = { segmentBytes: 4096 + 100 };
     const segments = (): SimulatedDisk => {
       const disk = new SimulatedDisk();
@@ -398,6 +400,40 @@ describe('damage and failing disks', () => {
     disk.damage(`${TEST_JOURNAL_DIRECTORY}/${disk.list(TEST_JOURNAL_DIRECTORY).sort()[0]}`, 4096 + 70);
     const again = opened(disk, options).journal;
     assert.throws(() => again.verify(1 as LogIndex), JournalCorruption);
+  });
+
+  test('an unreadable page is recorded as damage, and is dropped with the entries before it', () => {
+    for (const [at, position, restarts] of [
+      [1, 30, true],
+      [1, 4100, true],
+      [1, 4100, false],
+      [3, 4100, false],
+    ] as const) {
+      const disk = new SimulatedDisk();
+      let { journal } = opened(disk, { segmentBytes: 4096 + 1 });
+      for (let i = 1; i <= 4; i++) {
+        journal.append([testLogEntry(i, 1)], testHardState(1, 7, i));
+        disk.runAll();
+      }
+      disk.makeUnreadable(`${TEST_JOURNAL_DIRECTORY}/${disk.list(TEST_JOURNAL_DIRECTORY).sort()[at]}`, position);
+      if (restarts) ({ journal } = opened(disk));
+      Array.from(journal.scrub());
+      journal.sealDamage();
+      disk.runAll();
+      assert.equal(journal.damage?.lastIndex, at + 1);
+      assert.equal(opened(disk).journal.term((at + 1) as LogIndex), 1);
+      while (journal.truncatePrefix((at + 2) as LogIndex, assert.ifError)) disk.runAll();
+      for (const { damage, firstIndex, lastIndex, hardState } of [journal, opened(disk).journal])
+        assert.deepEqual([damage, firstIndex, lastIndex, hardState.vote], [undefined, at + 2, 4, 7]);
+    }
+  });
+
+  test('a segment is not truncated if much of it is unreadable', () => {
+    const disk = new SimulatedDisk();
+    opened(disk).journal.append([testLogEntry(1, 1)], null);
+    disk.runAll();
+    for (let page = 1; page < 10; page++) disk.makeUnreadable(only(disk), page * 4096);
+    assert.throws(() => opened(disk), /the disk cannot read it/);
   });
 
   test('after a failed write the journal stays stopped', () => {

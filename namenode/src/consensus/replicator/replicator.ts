@@ -420,7 +420,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   applyBlocked(damage: StoreCorruption): void {
     if (this.isWithdrawn) this.withdraw(true);
     // A sole leader has acknowledged nothing beyond its state, so it can still serve reads. During the replay it cannot.
-    else if (this.leading) this.refuseAll(storeDamagedRefusal(damage));
+    else if (this.leading && !damage.isTotal) this.refuseAll(storeDamagedRefusal(damage));
     else this.failed(damage);
   }
 

@@ -58,6 +58,8 @@ export interface StateMachineStatusViewOptions {
   readonly journal: () => Omit<JournalActivity, 'averageSyncMs'> & { readonly syncSeconds: number };
 }
 
+/** As in FSNamesystem.getCurrentTokensCount. */
+const UNKNOWN_COUNT = -1;
 const MS_PER_SECOND = 1000;
 const STORAGE_TYPES = Object.values(StorageType);
 
@@ -113,10 +115,10 @@ export class StateMachineStatusView implements NamenodeStatusView {
       writers: machine.leases.holderCount,
       // PERF: these two read the store, and the console asks for a snapshot every two seconds.
       get encryptionZones() {
-        return countZones(machine.tree);
+        return catchStoreCorruption(() => countZones(machine.tree)) ?? UNKNOWN_COUNT;
       },
       get tokens() {
-        return countTokens(machine.tree.store);
+        return catchStoreCorruption(() => countTokens(machine.tree.store)) ?? UNKNOWN_COUNT;
       },
       snapshottableDirectories: snapshots.rootCount,
       snapshots: snapshots.count,

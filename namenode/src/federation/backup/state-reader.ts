@@ -36,6 +36,8 @@ const NO_STATE = failure(
 export class InThreadBackupReader implements BackupStateReader {
   private readonly open: () => StoreSnapshot | undefined;
   private readonly pageBytes: number;
+  /** Called before a page is refused because a row is damaged or unavailable. */
+  onMiss: (miss: RowMiss) => void = () => undefined;
   private snapshot: StoreSnapshot | undefined;
   /** The digest of the rows before each page, by the page's first key. A page may be requested again. */
   private readonly digests = new Map<string, number>();
@@ -56,6 +58,7 @@ export class InThreadBackupReader implements BackupStateReader {
   page(from: Uint8Array | undefined, done: (page: BackupPageProto | Failure) => void): void {
     const { snapshot } = this;
     const page = snapshot === undefined ? NO_STATE : new RowMissScope().orMiss(() => this.read(snapshot, from));
+    if (page instanceof RowMiss) this.onMiss(page);
     done(page instanceof RowMiss ? storeUnavailableRefusal(page) : page);
   }
 

@@ -137,6 +137,7 @@ function servingNamenode(
     state: {
       location: () => state.location,
       whenDurable: (done) => flushStoreForReaders(core, done),
+      reportReadError: core.reportReadError,
       backups: federation.backups,
       directories: () => core.directories.working,
       auditDenial: (operation, denial) => running.callers.gate?.auditDenial(operation, denial),

@@ -2,6 +2,7 @@
 
 import { workerData } from 'node:worker_threads';
 import { isFailure } from '@rfs/base/failure';
+import { StoreCorruption } from '@rfs/base/store';
 import { serveParent, withTransferList } from '@rfs/base/threads';
 import { InThreadBackupReader } from '../../federation/index.js';
 import type { StoreLocation } from '../../store/index.js';
@@ -19,11 +20,12 @@ const reader = new InThreadBackupReader(() => views.open(), PAGE_BYTES);
 serveParent({
   pin: () => new Promise((resolve) => reader.pin(resolve)),
   page: (from) =>
-    new Promise((resolve) =>
+    new Promise((resolve, reject) => {
+      reader.onMiss = (miss) => miss instanceof StoreCorruption && reject(miss);
       reader.page(from, (page) =>
         resolve(isFailure(page) ? page : withTransferList(page, [page.rows.buffer as ArrayBuffer])),
-      ),
-    ),
+      );
+    }),
   release() {
     reader.close();
     if (views instanceof BlockingRemoteStoreViews) views.close();

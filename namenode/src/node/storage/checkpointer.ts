@@ -6,7 +6,12 @@ import type { RaftReplicator } from '../../consensus/replicator/index.js';
 import { LMDB_FILE, type ReplaceableLmdbStore } from '../../store/index.js';
 import { moveFileReplacing, statIfExists } from './directories/copy.js';
 import type { NameDirectories } from './directories/name-directories.js';
-import { commitLocalCheckpoint, localCheckpointFile, localCheckpointIndex, removeLocalCheckpoints } from './local-checkpoint.js';
+import {
+  commitLocalCheckpoint,
+  localCheckpointFile,
+  localCheckpointIndex,
+  removeLocalCheckpoints,
+} from './local-checkpoint.js';
 import { verifyInThread, withVerifiedCopy } from './verified-copy.js';
 
 const CHECK_MS = 1000;
@@ -18,7 +23,10 @@ const MAX_AGE_MS = 86_400_000;
 export interface CheckpointerDeps {
   readonly directories: Pick<NameDirectories, 'first' | 'redundant' | 'fail' | 'checkpointIndex' | 'reserve'>;
   readonly store: ReplaceableLmdbStore;
-  readonly member: Pick<RaftReplicator, 'appliedIndex' | 'firstIndex' | 'hasOtherNamenode' | 'appliedBytesAfter'>;
+  readonly member: Pick<
+    RaftReplicator,
+    'appliedIndex' | 'firstIndex' | 'hasOtherNamenode' | 'appliedBytesAfter' | 'journalChecks'
+  >;
   /** The redundant name directories get a checkpoint after this many log entries. */
   readonly dueAfterEntries: number;
   /** The length that the journal may have without any checkpoint, and the one at which changes are blocked. */
@@ -36,6 +44,8 @@ export interface CheckpointerDeps {
  * redundant name directory, and a local one if no other namenode could replace a damaged store.
  */
 export class Checkpointer {
+  /** A checkpoint without this entry is due, because a journal is damaged up to there. */
+  requiredIndex = 0;
   private readonly deps: CheckpointerDeps;
   private readonly stop = new AbortController();
   private redundantIndex: number;
@@ -64,7 +74,7 @@ export class Checkpointer {
 
   /** True if this is the only namenode, and a restart would rebuild its store. */
   private get canRebuild(): boolean {
-    return this.usableLocalIndex !== undefined;
+    return this.usableLocalIndex !== undefined && this.deps.member.journalChecks.damage === undefined;
   }
 
   /** A text for operators while the local checkpoint cannot be written. */
@@ -110,7 +120,10 @@ export class Checkpointer {
   }
 
   private get usableLocalIndex(): number | undefined {
-    const { localIndex: index, deps: { member } } = this;
+    const {
+      localIndex: index,
+      deps: { member },
+    } = this;
     return index !== undefined && index >= member.firstIndex - 1 && !member.hasOtherNamenode ? index : undefined;
   }
 
@@ -118,7 +131,9 @@ export class Checkpointer {
     const { directories, store, member, dueAfterEntries, journalBytes, log } = this.deps;
     const index = member.appliedIndex;
     const isDue =
-      index - this.redundantIndex >= dueAfterEntries || member.appliedBytesAfter(this.redundantIndex) >= journalBytes.max / 4;
+      this.redundantIndex < this.requiredIndex ||
+      index - this.redundantIndex >= dueAfterEntries ||
+      member.appliedBytesAfter(this.redundantIndex) >= journalBytes.max / 4;
     if (directories.redundant.length === 0 || !isDue) return;
     const source = store.directory;
     for (const directory of directories.redundant) {
@@ -150,7 +165,8 @@ export class Checkpointer {
       this.failure = reason === undefined ? undefined : { reason, retryMs };
     }
     // The old checkpoint is given up before the journal behind it blocks the changes of users.
-    const isInTheWay = directories.reserve.isLow || member.appliedBytesAfter(this.localIndex ?? 0) >= journalBytes.max / 2;
+    const isInTheWay =
+      directories.reserve.isLow || member.appliedBytesAfter(this.localIndex ?? 0) >= journalBytes.max / 2;
     if (this.failure !== undefined && (isInTheWay || !this.canRebuild)) await this.dropLocal();
   }
 
@@ -158,7 +174,7 @@ export class Checkpointer {
   private async isLocalDue(): Promise<boolean> {
     const { member, directories, journalBytes, clock } = this.deps;
     const index = this.usableLocalIndex;
-    if (index === undefined || this.failure !== undefined) return true;
+    if (index === undefined || index < this.requiredIndex || this.failure !== undefined) return true;
     const file = await statIfExists(localCheckpointFile(directories.first, index));
     if (index > 0 && Math.abs(clock.nowMs() - (file?.mtimeMs ?? 0)) >= MAX_AGE_MS) return true;
     const dueBytes = Math.min(Math.max(journalBytes.retained, file?.size ?? 0), journalBytes.max / 4);

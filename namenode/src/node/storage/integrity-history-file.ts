@@ -1,8 +1,9 @@
 import { join } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
-import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import { hasErrorCode, readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
+import { bootId } from '@rfs/base/system';
 import {
   EMPTY_INTEGRITY_HISTORY,
   type IntegrityHistory,
@@ -21,7 +22,7 @@ export class IntegrityHistoryFile implements IntegrityHistoryStore {
   constructor(directory: string, log: Pick<Logger, 'warn'>) {
     this.path = join(directory, INTEGRITY_HISTORY_FILE);
     this.log = log;
-    const text = readPrivateText(this.path);
+    const text = readOrEmpty(this.path);
     const [json = ''] = text?.split('\n') ?? [];
     this.current = {
       ...EMPTY_INTEGRITY_HISTORY,
@@ -44,6 +45,21 @@ export class IntegrityHistoryFile implements IntegrityHistoryStore {
   }
 }
 
+/** Replaces the history of a member that is not running. Unlike `update`, it throws the errors of the disk. */
+export function writeIntegrityHistory(directory: string, history: IntegrityHistory): void {
+  writePrivateFile(join(directory, INTEGRITY_HISTORY_FILE), withCrc(JSON.stringify(history)));
+}
+
+/** An unreadable file is empty, and so fails its checksum. */
+function readOrEmpty(path: string): string | undefined {
+  try {
+    return readPrivateText(path);
+  } catch (error) {
+    if (hasErrorCode(error, 'EIO')) return '';
+    throw error;
+  }
+}
+
 function withCrc(json: string): string {
   return `${json}\n${crc32c(Buffer.from(json))}\n`;
 }
@@ -59,7 +75,7 @@ export function openIntegrityHistory(
 ): IntegrityHistoryFile {
   const history = new IntegrityHistoryFile(directory, log);
   const before = history.current;
-  history.update(integrityHistoryAtStart(before, Math.floor(clock.nowMs())));
+  history.update(integrityHistoryAtStart(before, Math.floor(clock.nowMs()), bootId()));
   const atStart = history.current;
   lifecycle.add('integrity history', () => history.update(history.current === atStart ? before : { isRunning: false }));
   return history;

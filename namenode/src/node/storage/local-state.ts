@@ -14,16 +14,11 @@ import {
   type StartupJournalView,
 } from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
-import {
-  LMDB_FILE,
-  openLmdbStore,
-  type ReplaceableLmdbStore,
-  warmUpPageCache,
-} from '../../store/index.js';
+import { LMDB_FILE, openLmdbStore, type ReplaceableLmdbStore, warmUpPageCache } from '../../store/index.js';
 import type { RaftMember } from '../group.js';
 import { Checkpointer } from './checkpointer.js';
-import { localCheckpointIndex, removeLocalCheckpoints, restoreLocalCheckpoint } from './local-checkpoint.js';
 import { callbackToPromise } from './journal-trimmer.js';
+import { localCheckpointIndex, removeLocalCheckpoints, restoreLocalCheckpoint } from './local-checkpoint.js';
 import { RowPrefetchingLog } from './prefetching-log.js';
 import { lmdbRaftSnapshotStore } from './raft-snapshot-store.js';
 import type { NamenodeState, NamenodeStateDeps } from './state.js';
@@ -209,6 +204,9 @@ export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeS
       engine: lmdbRaftSnapshotStore(store, directories, machine, replaced, env),
     },
     checkpointIndex: () => checkpointer?.checkpointIndex ?? 0,
+    requireCheckpoint: (index) => {
+      checkpointer!.requiredIndex = index;
+    },
     sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory(), copyProblem: copyProblem() }),
     attach: (member) => {
       integrity = member.integrity;

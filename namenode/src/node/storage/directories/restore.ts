@@ -1,6 +1,7 @@
 import { join } from 'node:path';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { StoreCorruption } from '@rfs/base/store';
+import { bootId } from '@rfs/base/system';
 import { integrityHistoryAtStart } from '../../../consensus/integrity/index.js';
 import {
   inspectJournal,
@@ -64,7 +65,7 @@ export async function restoreNameDirectories(
   const { disk, log } = env;
   const all: Found[] = [];
   const before = new IntegrityHistoryFile(directories[0] as string, log).current;
-  const checkBytes = startupStoreCheckBytes({ ...before, ...integrityHistoryAtStart(before, 0) });
+  const checkBytes = startupStoreCheckBytes({ ...before, ...integrityHistoryAtStart(before, 0, bootId()) });
   for (const directory of directories) {
     // The store comes first: opening it may finish the installation of a snapshot, which resets the journal.
     const store = hasStore ? await storeIn(directory, env, checkBytes).catch(unlessNewer) : undefined;

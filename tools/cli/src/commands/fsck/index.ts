@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import { activeHttpAddress, fetchErrorToRefusal, HttpClient, parseRemoteException } from '@rfs/client/http';
@@ -12,6 +13,8 @@ import { FsckProgressLine } from './progress.js';
 
 /** The exit code when the check could not be done. */
 const EXIT_FAILED = 255;
+const FAILOVER_MS = 10_000;
+const POLL_MS = 200;
 
 /**
  * `rfs fsck`: it has HDFS's options and prints the namenode's text as it arrives. It also works with Apache's namenode.
@@ -33,7 +36,7 @@ export const fsckCommand: Command = {
   },
 };
 
-async function runFsck(args: readonly string[], context: CommandContext): Promise<number> {
+async function runFsck(args: readonly string[], context: CommandContext, isRepeated = false): Promise<number> {
   const { terminal } = context;
   const generic = takeGenericOptions(args);
   const parsed = parseFsckArgs(generic.rest);
@@ -43,7 +46,8 @@ async function runFsck(args: readonly string[], context: CommandContext): Promis
   const home = `${clientSettings(config).homePrefix}/${user}`;
   const { authority, path } = resolveAuthorityAndPath(parsed.path ?? '/', defaultFs, home);
   const client = new HttpClient({ authority, config, user, credentials });
-  const url = client.urlOf(await activeHttpAddress(authority, client), '/fsck');
+  const urlOfActive = async (): Promise<URL> => client.urlOf(await activeHttpAddress(authority, client), '/fsck');
+  const url = await urlOfActive();
   url.search = new URLSearchParams([
     ['ugi', user],
     ...parsed.parameters.map(([name, value]) => [name, value]),
@@ -64,9 +68,27 @@ async function runFsck(args: readonly string[], context: CommandContext): Promis
     progress.update(chunk);
   });
   progress.clear();
+  // A namenode that meets damage fails the check, and hands over its leadership.
+  if (!isRepeated && output.trimEnd().endsWith('FAILED') && (await hasFailedOver(url, urlOfActive))) {
+    terminal.err('\nAnother namenode has become active, so the check begins again.\n');
+    return runFsck(args, context, true);
+  }
   if (json) terminal.out(`${JSON.stringify(parseFsckOutput(path, output))}\n`);
   else if (!output.endsWith('\n')) terminal.out('\n');
   return fsckExitCodeOf(output);
+}
+
+/** True if the active namenode is no longer the one at `used`. Waits for a while if none is active. */
+async function hasFailedOver(used: URL, urlOfActive: () => Promise<URL>): Promise<boolean> {
+  for (const endMs = systemClock.monotonicMs() + FAILOVER_MS; systemClock.monotonicMs() < endMs; ) {
+    try {
+      return (await urlOfActive()).host !== used.host;
+    } catch (error) {
+      if (!(error instanceof FailureError)) throw error;
+      await pause(systemClock, POLL_MS);
+    }
+  }
+  return false;
 }
 
 /** Only the last line is needed for the exit code, so the text before it is dropped. */
