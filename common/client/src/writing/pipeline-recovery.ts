@@ -1,3 +1,4 @@
+import { pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type ExtendedBlockProto, OpWriteBlockProto_BlockConstructionStage as Stage } from '@rfs/protocol/messages';
@@ -67,7 +68,8 @@ export class PipelineRecovery {
     while (!this.stopped()) {
       if (current !== undefined) {
         const lone = block.targets.nodes.length === 1;
-        if (current.restarting && lone && clock.monotonicMs() < restartDeadlineMs) await this.pause(RESTART_PAUSE_MS);
+        if (current.restarting && lone && clock.monotonicMs() < restartDeadlineMs)
+          await pause(this.options.clock, RESTART_PAUSE_MS);
         else this.dropBad(block, current);
       }
       await this.replaceMissing(block, flushed);
@@ -172,12 +174,6 @@ export class PipelineRecovery {
       if (!problem.senderIsUnresponsive) excludes.push(node);
     }
     return reason;
-  }
-
-  private pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.options.clock.setTimer(ms, resolve);
-    });
   }
 }
 
