@@ -6,7 +6,13 @@ import { pause, type Random } from '@rfs/base/env';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { checkLmdbFile } from '@rfs/namenode/store';
 import { RFS_PROGRAM_PATH, resumeProcess, suspendProcess, until } from '../cluster/index.js';
-import { type CorruptibleMember, flipBit, startCorruptibleMembers } from './members.fixture.js';
+import {
+  type CorruptibleMember,
+  flipBit,
+  makeUnreadable,
+  readErrorEnvironment,
+  startCorruptibleMembers,
+} from './members.fixture.js';
 
 const ROUNDS = 100;
 const LIMIT_MS = 20 * 60_000;
@@ -21,6 +27,7 @@ const SETTINGS = [
 /** The first that matches a member's log is the outcome of a round. */
 const OUTCOMES = [
   ['joined with a new journal', /the journal is damaged/],
+  ['dropped entries', /dropping damaged entries/],
   ['fetched a store', /store of \S+ is damaged|differs from that of/],
   ['settled its last write', /has lost a write/],
   ['overwritten or unused', /(?:)/],
@@ -51,8 +58,10 @@ function damage(victim: CorruptibleMember, random: Random): string {
   const end = readFileSync(path).findLastIndex((byte) => byte !== 0) + 1;
   if (end === 0) return damage(victim, random);
   const position = kind < 2 ? usedInStore(path, random) : end - 1 - random.below(kind === 2 ? 100 : end);
-  flipBit(path, position, random.below(8));
-  return `byte ${position} of ${path}`;
+  const isReadError = random.below(3) === 0;
+  if (isReadError) makeUnreadable(path, position);
+  else flipBit(path, position, random.below(8));
+  return `${isReadError ? 'unreadable' : 'wrong'} byte ${position} of ${path}`;
 }
 
 test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})`, async (t) => {
@@ -63,6 +72,7 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
     ...SETTINGS,
   );
   const [random, loadRandom] = [seededRandom(SEED), seededRandom(SEED).fork('load')];
+  const environment = readErrorEnvironment(t);
   const counts: Record<string, number> = {};
   const count = (outcome: string): void => {
     counts[outcome] = (counts[outcome] ?? 0) + 1;
@@ -83,13 +93,13 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
       if (!isSupervised || !victim.process?.isGone) continue;
       t.diagnostic(`${victim.name} has exited: ${victim.process.log.slice(-1500)}`);
       count('exits of a process');
-      victim.start();
+      victim.start(environment);
     }
   };
   let isSupervised = false;
   for (const member of members) {
     await member.stop();
-    member.start();
+    member.start(environment);
     await untilHealthy();
   }
   const endMs = systemClock.monotonicMs() + LIMIT_MS;
@@ -107,7 +117,7 @@ test(`random damage on one member under load loses nothing (DAMAGE_SEED=${SEED})
     const place = `round ${round}, ${signal}, ${damage(victim, random)}`;
     victim.process!.log = '';
     if (signal === 'SIGSTOP') resumeProcess(victim.pid);
-    else victim.start();
+    else victim.start(environment);
     isSupervised = true;
     await pause(systemClock, random.below(1000));
     await Promise.all([loading, untilHealthy().finally(() => stop.abort())]).catch((cause) =>

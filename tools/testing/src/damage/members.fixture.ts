@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { closeSync, openSync, readdirSync, readFileSync, readSync, writeSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
+import { closeSync, mkdtempSync, openSync, readdirSync, readFileSync, readSync, rmSync, writeSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { promisify } from 'node:util';
@@ -69,8 +71,8 @@ export class CorruptibleMember {
     await until(`${this.name} has exited`, () => !isProcessAlive(this.pid));
   }
 
-  start(environment?: Record<string, string>): NamenodeProcess {
-    this.process = new NamenodeProcess(['--conf', join(this.described.dir, 'conf')], environment);
+  start(environment?: Record<string, string>, ...words: string[]): NamenodeProcess {
+    this.process = new NamenodeProcess(['--conf', join(this.described.dir, 'conf'), ...words], environment);
     return this.process;
   }
 
@@ -90,6 +92,25 @@ export function flipBit(path: string, position: number, bit = 0): void {
   const byte = Buffer.alloc(1);
   readSync(file, byte, 0, 1, position);
   writeSync(file, Buffer.of(byte[0]! ^ (1 << bit)), 0, 1, position);
+  closeSync(file);
+}
+
+const UNREADABLE_MARK = 'BADSECTOR';
+
+/** The environment of a member for which `makeUnreadable` takes effect. Needs a C compiler. */
+export function readErrorEnvironment(t: TestContext): Record<string, string> {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-sector-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const library = join(directory, 'sector.so');
+  const source = join(import.meta.dirname, '../../clients/disks/unreadable_sector.c');
+  execFileSync('cc', ['-shared', '-fPIC', '-o', library, source]);
+  return { LD_PRELOAD: library, UNREADABLE_MARK };
+}
+
+/** Makes reads of a position fail with EIO. Through a memory map, they return wrong bytes. */
+export function makeUnreadable(path: string, position: number): void {
+  const file = openSync(path, 'r+');
+  writeSync(file, UNREADABLE_MARK, position);
   closeSync(file);
 }
 

@@ -77,10 +77,11 @@ test('three namenodes return to health after silent damage on one', async (t) =>
 
   await t.test('the cluster recovers from a flipped bit in an old journal write of a running member', async () => {
     const [, victim] = await byRole();
-    corruptTextInFile(victim.segments.at(-1)!, '/later');
-    assert.equal((await call('haadmin -verify')).code, 1);
+    const segment = victim.segments.at(-1)!;
+    corruptTextInFile(segment, '/later');
     await isEverywhere('/later');
-    assert.ok(existsSync(join(victim.nameDirectory, 'damaged/journal')));
+    await until('the segment is removed', () => !existsSync(segment));
+    assert.ok(!existsSync(join(victim.nameDirectory, 'damaged/journal')));
   });
   assert.equal(replicaCount(), 2);
 });

@@ -1,0 +1,100 @@
+import assert from 'node:assert/strict';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { fetchRaftMembers, until } from '../cluster/index.js';
+import {
+  CorruptibleMember,
+  corruptTextInFile,
+  makeUnreadable,
+  readErrorEnvironment,
+  rootEntryKeySuffix,
+  startCorruptibleMembers,
+} from './members.fixture.js';
+
+for (const namenodes of ['1', '3', '2+1']) {
+  test(`all of ${namenodes} members drop an unreadable sector of their journals at once, and keep running`, async (t) => {
+    const { members, rfs, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', namenodes);
+    const environment = readErrorEnvironment(t);
+    const restartAll = async (signal?: 'SIGKILL'): Promise<void> => {
+      await Promise.all(members.map((member) => member.stop(signal)));
+      for (const member of members) member.start(environment);
+      await untilHealthy();
+    };
+    await restartAll();
+    await rfs('fs -mkdir /ledger');
+    const paths = members.map(({ segments }) => segments.at(-1)!);
+    await until('all have the entry', () => paths.every((path) => readFileSync(path).includes('/ledger')));
+    for (const path of paths) makeUnreadable(path, readFileSync(path).indexOf('/ledger'));
+    await untilHealthy();
+    await until('the segments are removed', () => !paths.some(existsSync));
+    if (namenodes === '1') assert.match(readdirSync(members[0]!.nameDirectory).join(), /checkpoint-\d/);
+    await restartAll('SIGKILL');
+    await rfs('fs -mv /ledger /renamed');
+    assert.ok(!members.some(({ nameDirectory }) => existsSync(join(nameDirectory, 'damaged'))));
+  });
+}
+
+test('a backup, an export and fsck that are the first to meet damage continue on another namenode', async (t) => {
+  const { rfs, byRole, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', '3');
+  await rfs('fs -touchz /ledger');
+  for (const command of ['backup FILE', 'meta export / -o FILE.csv', 'fsck /']) {
+    await untilHealthy();
+    await rfs('dfsadmin -safemode wait');
+    const [leader, follower] = await byRole();
+    const victim = command.startsWith('fsck') ? leader : follower;
+    // An export makes the store durable.
+    await (await fetch(`http://${victim.described.http}/api/v1/export?user.name=nobody`)).arrayBuffer();
+    const { storeFile } = victim;
+    corruptTextInFile(storeFile, rootEntryKeySuffix('ledger'));
+    await rfs(command.replace('FILE', `${victim.nameDirectory}-output`));
+    await until(`the store is replaced after ${command}`, () => victim.storeFile !== storeFile);
+  }
+});
+
+test('a member whose configuration names no other members replaces its journal', async (t) => {
+  const { members, rfs, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', '3');
+  const [victim] = members as [CorruptibleMember];
+  await untilHealthy();
+  await restartWithDamagedJournal(victim, rfs, '-D', `rfs.raft.peers=${victim.described.rpc}`);
+  await untilHealthy();
+  assert.ok(existsSync(join(victim.nameDirectory, 'damaged/journal')));
+});
+
+test('a spare replaces its journal', async (t) => {
+  const settings = ['acts=always', 'stabilization-window=2s', 'dead-member=4s'].map(
+    (each) => `-Drfs.federation.controller.${each}`,
+  );
+  const { cluster, members, rfs, byRole } = await startCorruptibleMembers(
+    t,
+    '--namenodes',
+    '3',
+    '--spares',
+    '1',
+    ...settings,
+  );
+  const [, lost] = await byRole();
+  const spare = new CorruptibleMember({ ...lost.described, ...cluster.description.spares![0]! });
+  members.push(spare);
+  const votingId = async () =>
+    (await fetchRaftMembers(cluster)).find(({ name, votes }) => votes && name === 'spare1')?.id;
+  await lost.stop();
+  await until('the spare votes', async () => (await votingId()) !== undefined);
+  const before = await votingId();
+  await restartWithDamagedJournal(spare, rfs);
+  await until('it votes under a new id', async () => ((await votingId()) ?? before) !== before);
+});
+
+async function restartWithDamagedJournal(
+  victim: CorruptibleMember,
+  rfs: (line: string) => Promise<string>,
+  ...words: string[]
+): Promise<void> {
+  for (const path of ['/ledger', '/later']) {
+    await rfs(`fs -mkdir ${path}`);
+    assert.equal(await victim.caller.exists(path), true);
+  }
+  await victim.stop();
+  corruptTextInFile(victim.segments.at(-1)!, '/ledger');
+  victim.start({}, ...words);
+}
