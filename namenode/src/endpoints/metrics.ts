@@ -217,7 +217,7 @@ const GROUP_TOTALS: readonly Reading<GroupSources>[] = [
   ],
   [
     'rfs_member_repairs_total',
-    'Damaged or diverged stores that were replaced',
+    'Damaged or diverged stores that were replaced, and damaged parts of the journal that were dropped',
     ({ integrity }) => integrity.repairCount,
   ],
   [
