@@ -148,7 +148,7 @@ async function startMember(config: Config, system: NamenodeEnv, nodeConfig: Node
   await mustRejoinRaftGroup(env, deps).catch(giveUp);
   if (!replicator.mustJoin) replicator.start(() => undefined);
   deps.membershipManager.start();
-  deps.rivals.run().catch(env.fatal);
+  deps.rivals.start();
   joining.start();
   log.info('journal node is ready', {
     rpc: formatAddress({ host, port: server.port }),

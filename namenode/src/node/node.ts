@@ -119,7 +119,7 @@ async function startMember(
     if (creates) await leads;
   }
   core.membershipManager.start();
-  core.rivals.run().catch(env.fatal);
+  core.rivals.start();
   startEcConversionCleaner(config, env, core, formatAddress(rpc), lifecycle);
   if (removed === undefined) joining.start();
   else {

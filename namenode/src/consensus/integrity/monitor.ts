@@ -1,4 +1,5 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, PeriodicTask } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { StoreCorruption } from '@rfs/base/store';
@@ -22,8 +23,8 @@ import { StoreDigestComparison } from './store-digest-comparison.js';
 const REPORT_MS = 1000;
 /** A divergence within this time after the repair of another one is left to an operator. */
 const RECURRENCE_MS = 86_400_000;
-/** The pause after a failed repair doubles up to this limit, because each attempt copies a whole store. */
-const MAX_REPAIR_PAUSE_MS = 60_000;
+/** The pause after a failed repair grows, because each attempt copies a whole store. */
+const REPAIR_BACKOFF: Backoff = { firstMs: REPORT_MS, maxMs: 60_000 };
 
 /** The state of a namenode, as the monitor uses it. */
 export interface IntegrityMonitoredState {
@@ -66,17 +67,23 @@ export class IntegrityMonitor {
   private readonly deps: IntegrityMonitorDeps;
   private readonly comparison: StoreDigestComparison;
   private readonly reports: PeerReports;
+  private readonly ticks: PeriodicTask;
   private readonly isShared: boolean;
   private knownDamage: StoreCorruption | undefined;
   private announced: IntegrityDiagnosis = { condition: MemberCondition.HEALTHY };
-  private nextRepair = { atMs: 0, pauseMs: REPORT_MS };
-  private timer: Timer | undefined;
+  private nextRepair = { atMs: 0, attempts: 0 };
+  private nextTickMs = 0;
 
   constructor(deps: IntegrityMonitorDeps) {
     const { replicator, state, history, clock } = deps;
     this.deps = deps;
     this.isShared = state?.isShared === true;
     this.comparison = new StoreDigestComparison(history.current.mismatches);
+    this.ticks = new PeriodicTask(
+      clock,
+      () => this.nextTickMs,
+      () => this.tick(),
+    );
     this.reports = new PeerReports(deps);
     this.scrubber = new MetadataScrubber({
       store: state?.store,
@@ -85,34 +92,33 @@ export class IntegrityMonitor {
       history,
       intervalMs: deps.scrubIntervalMs,
       clock,
-      onFinished: () => this.tickIn(0),
+      onFinished: () => this.tickSoon(),
     });
   }
 
   /** Must be called before the replicator starts. */
   start(): void {
     const { replicator, state, history } = this.deps;
-    this.tickIn(0);
+    this.tickSoon();
     // With a remote store, a restart discards all that could differ from the other namenodes.
     if (this.isShared) history.update({ rejectedBy: undefined });
     if (state === undefined) return;
     replicator.loop.listener = { onApplied: () => this.recordDigest(), onReplaced: () => this.onReplaced() };
     state.store.onDamage = (damage) => {
-      if (this.timer === undefined) return;
+      if (!this.ticks.isStarted) return;
       this.enforce();
       damage.canFailOver = replicator.isWithdrawn || (!this.isShared && this.reports.mayOtherServe);
-      if (damage === state.store.damage && !hasMemberAbandonedState(this.announced)) this.tickIn(0);
+      if (damage === state.store.damage && !hasMemberAbandonedState(this.announced)) this.tickSoon();
     };
     replicator.watch(() => {
-      if (!this.isTrusted && this.timer !== undefined) this.enforce();
+      if (!this.isTrusted && this.ticks.isStarted) this.enforce();
     });
     this.recordDigest();
     this.enforce();
   }
 
   close(): void {
-    this.timer?.cancel();
-    this.timer = undefined;
+    this.ticks.stop();
     this.scrubber.stop();
   }
 
@@ -146,7 +152,7 @@ export class IntegrityMonitor {
     const { comparison } = this;
     const { replicator, group, history } = this.deps;
     const { from, integrity, digests } = report;
-    if (this.timer === undefined || !group.members.some(({ id }) => id === from)) return;
+    if (!this.ticks.isStarted || !group.members.some(({ id }) => id === from)) return;
     const isNews = this.of(from)?.condition !== integrity.condition;
     const differed = comparison.mismatches.has(from);
     this.reports.add(report);
@@ -162,7 +168,7 @@ export class IntegrityMonitor {
       history.update({ rejectedBy: this.rejectedBy ?? 'majority' });
     if (differs && !differed && this.disputes().length > 0) this.scrubber.force();
     this.enforce();
-    if (isNews || differs !== differed) this.tickIn(0);
+    if (isNews || differs !== differed) this.tickSoon();
   }
 
   /** `rfs haadmin -repair`: gives up this member's state in favour of another namenode's. */
@@ -173,7 +179,7 @@ export class IntegrityMonitor {
       return failure('IOException', 'No other running namenode has an intact copy of the namespace');
     this.deps.history.update({ rejectedBy: 'operator' });
     this.enforce();
-    this.tickIn(0);
+    this.tickSoon();
     return undefined;
   }
 
@@ -217,11 +223,11 @@ export class IntegrityMonitor {
       history.update({ divergedMs: Math.floor(clock.nowMs()) });
     history.update({ rejectedBy: undefined });
     this.knownDamage = undefined;
-    this.nextRepair = { atMs: 0, pauseMs: REPORT_MS };
+    this.nextRepair = { atMs: 0, attempts: 0 };
     this.comparison.reset();
     this.recordDigest();
     this.enforce();
-    this.tickIn(0);
+    this.tickSoon();
   }
 
   private facts(): IntegrityFacts {
@@ -273,17 +279,18 @@ export class IntegrityMonitor {
     return reaction;
   }
 
-  private tickIn(ms: number): void {
-    this.timer?.cancel();
-    this.timer = this.deps.clock.setTimer(ms, () => {
-      this.tickIn(REPORT_MS);
-      if (this.deps.replicator.membership !== undefined) this.tick();
-    });
+  /** Not at once, because the caller may be in the middle of a read. */
+  private tickSoon(): void {
+    this.nextTickMs = 0;
+    this.ticks.stop();
+    this.ticks.start();
   }
 
   private tick(): void {
     const { replicator, group, history, fetched } = this.deps;
     const { reports } = this;
+    this.nextTickMs = REPORT_MS;
+    if (replicator.membership === undefined) return;
     for (const peer of [...reports.newest.keys(), ...this.comparison.mismatches.keys()]) {
       if (group.members.some(({ id }) => id === peer)) continue;
       reports.newest.delete(peer);
@@ -327,8 +334,7 @@ export class IntegrityMonitor {
     const { replicator, clock } = this.deps;
     const nowMs = clock.monotonicMs();
     if (nowMs < this.nextRepair.atMs) return;
-    const { pauseMs } = this.nextRepair;
-    this.nextRepair = { atMs: nowMs + pauseMs, pauseMs: Math.min(2 * pauseMs, MAX_REPAIR_PAUSE_MS) };
+    this.nextRepair.atMs = nowMs + backoffDelayMs(REPAIR_BACKOFF, ++this.nextRepair.attempts);
     replicator.repairFrom(this.reports.source!.from);
   }
 

@@ -1,6 +1,6 @@
 // Finds a second Raft group of the same cluster that `checkConflictingGroups` could not reach at startup. All evidence
 // comes over the member port, where both sides prove that they know the cluster secret.
-import { type Clock, pause } from '@rfs/base/env';
+import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { hasSubcode } from '@rfs/protocol/exceptions';
 import type { DescribeGroupResponseProto, GroupClaimProto } from '../../generated/raft.js';
@@ -43,25 +43,27 @@ interface Rival {
  */
 export class ConflictingGroupMonitor {
   private readonly deps: ConflictingGroupMonitorDeps;
-  private readonly stop = new AbortController();
+  private readonly polls: PeriodicTask;
   /** By incarnation id. */
   private readonly rivals = new Map<number, Rival>();
   /** The leaders that members of other groups have named since the last poll. */
   private readonly leaders = new Set<string>();
+  private isClosed = false;
   private conflict: string | undefined;
 
   constructor(deps: ConflictingGroupMonitorDeps) {
     this.deps = deps;
+    this.polls = new PeriodicTask(deps.clock, POLL_MS, () => this.poll());
   }
 
   /** Polls until `close` is called. */
-  async run(): Promise<void> {
-    const { signal } = this.stop;
-    for (; !signal.aborted; await pause(this.deps.clock, POLL_MS, signal)) await this.poll();
+  start(): void {
+    this.polls.runNow();
   }
 
   close(): void {
-    this.stop.abort();
+    this.isClosed = true;
+    this.polls.stop();
   }
 
   /** Exchanges claims once with each node that may belong to another group. */
@@ -78,7 +80,7 @@ export class ConflictingGroupMonitor {
   /** Acts on the claim of another node, and returns this member's claim. */
   onClaim(other: GroupClaimProto): GroupClaimProto {
     const own = this.deps.claim();
-    const isRunning = !this.stop.signal.aborted && own.group.isStarting !== true;
+    const isRunning = !this.isClosed && own.group.isStarting !== true;
     if (isRunning && own.group.clusterId === other.group.clusterId) this.compare(own, other);
     return own;
   }

@@ -1,4 +1,4 @@
-import type { Timer } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { callAsync } from '@rfs/protocol/rpc';
@@ -14,9 +14,8 @@ import {
 import { callMember, describeAllMembers, type MemberDescribeResult } from './member-calls.js';
 import { type MemberRpcContext, raftGroupProtocol } from './protocol.js';
 
-/** The initial retry delay is short, because the other members may be starting. The delay doubles up to the maximum. */
-const FIRST_PAUSE_MS = 25;
-const LONGEST_PAUSE_MS = 200;
+/** The initial retry delay is short, because the other members may be starting. */
+const RETRY_BACKOFF: Backoff = { firstMs: 25, maxMs: 200 };
 const SPARE_PAUSE_MS = 2000;
 /** Number of attempts between two log lines. */
 const ATTEMPTS_PER_LINE = 50;
@@ -44,28 +43,24 @@ export interface RaftGroupJoinerOptions extends MemberRpcContext {
  */
 export class RaftGroupJoiner {
   private readonly options: RaftGroupJoinerOptions;
-  private timer: Timer | null = null;
-  private closed = false;
+  private readonly requests: PeriodicTask;
   private wasAdmitted = false;
-  private attempts = 0;
-  private pauseMs = FIRST_PAUSE_MS;
+  /** The attempts since the last admission. */
+  private failures = 0;
 
   constructor(options: RaftGroupJoinerOptions) {
     this.options = options;
+    const delayMs = (): number => backoffDelayMs(RETRY_BACKOFF, this.failures) || SPARE_PAUSE_MS;
+    this.requests = new PeriodicTask(options.clock, delayMs, ({ signal }) => this.attempt(signal));
   }
 
   /** Sends the first join request. An existing member also sends one, to detect whether it has been removed. */
   start(): void {
-    void this.attempt();
-  }
-
-  private again(): void {
-    if (!this.isKnown() || this.options.spare !== undefined) this.start();
+    this.requests.runNow();
   }
 
   close(): void {
-    this.closed = true;
-    this.timer?.cancel();
+    this.requests.stop();
   }
 
   /** Requests a description of the Raft group from the other members and the contacts. */
@@ -86,15 +81,16 @@ export class RaftGroupJoiner {
     return [...new Set([...group.members.map(peerAddress), ...contacts])].filter((address) => address !== own);
   }
 
-  private async attempt(): Promise<void> {
-    const { group, node, knownVersion, spare, clock } = this.options;
+  private async attempt(stop: AbortSignal): Promise<void> {
+    const { group, node, knownVersion, spare } = this.options;
+    if (this.failures > 0 && this.isKnown() && spare === undefined) return this.close();
     const clusterId = spare?.groupId ?? group.roster.clusterId;
     const queue = [...(group.leading ? [peerAddress(node)] : []), ...this.others()];
     const requested = new Set<string>();
     let refusal: Failure | undefined;
     let removed = false;
     for (let contact = queue.shift(); contact !== undefined; contact = queue.shift()) {
-      if (this.closed || requested.has(contact)) continue;
+      if (requested.has(contact)) continue;
       requested.add(contact);
       const member = encodeRaftMember({ ...node, id: group.self });
       const response = await callMember(this.options, contact, (client) =>
@@ -105,17 +101,19 @@ export class RaftGroupJoiner {
           incarnationId: group.incarnation?.id,
         }),
       );
-      if (this.closed) return;
+      if (stop.aborted) return;
       if (isFailure(response)) {
         refusal = response;
         removed ||= response.code === 'AccessControlException' && group.self !== 0;
       } else if (response.leaderPeer !== undefined) queue.unshift(response.leaderPeer);
       else if (response.membership !== undefined) {
         this.onAdmitted(response.id, response.membership);
-        if (spare !== undefined) this.timer = clock.setTimer(SPARE_PAUSE_MS, () => this.start());
+        this.failures = 0;
+        if (spare === undefined) this.close();
         return;
       }
     }
+    if (removed) this.close();
     if (removed && spare !== undefined) {
       spare.removed();
       return;
@@ -129,11 +127,9 @@ export class RaftGroupJoiner {
       );
       return;
     }
-    if (!this.isKnown() && this.attempts++ % ATTEMPTS_PER_LINE === 0) {
+    if (this.failures++ % ATTEMPTS_PER_LINE === 0 && !this.isKnown()) {
       this.options.log.info('the group does not accept this node yet', { requested: [...requested], refusal });
     }
-    this.timer = clock.setTimer(this.pauseMs, () => this.again());
-    this.pauseMs = Math.min(2 * this.pauseMs, LONGEST_PAUSE_MS);
   }
 
   private onAdmitted(id: number, membership: Uint8Array): void {

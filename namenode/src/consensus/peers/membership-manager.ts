@@ -1,5 +1,6 @@
 import { maxOf } from '@rfs/base/collections';
-import type { Clock, Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
+import { backoffDelayMs, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
@@ -52,8 +53,10 @@ export class MembershipManager {
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly isJournalNode: boolean;
-  private timer: Timer | null = null;
+  private readonly checks: PeriodicTask;
   private pauseMs = FIRST_CHECK_MS;
+  /** The checks since the last change in the group. */
+  private checkCount = 0;
   /** The last log index at the previous check. */
   private checkedAtIndex = 0;
   private unwatch = (): void => undefined;
@@ -77,22 +80,21 @@ export class MembershipManager {
     this.clock = clock;
     this.log = log;
     this.isJournalNode = isJournalNode;
+    this.checks = new PeriodicTask(
+      clock,
+      () => this.pauseMs,
+      () => this.check(),
+    );
   }
 
   start(): void {
-    this.unwatch = this.group.watch(() => {
-      this.timer?.cancel();
-      this.timer = null;
-      this.pauseMs = FIRST_CHECK_MS;
-      this.scheduleCheck();
-    });
-    this.scheduleCheck();
+    this.unwatch = this.group.watch(() => this.restartChecks());
+    this.restartChecks();
   }
 
   close(): void {
     this.unwatch();
-    this.timer?.cancel();
-    this.timer = null;
+    this.checks.stop();
   }
 
   /**
@@ -234,14 +236,11 @@ export class MembershipManager {
   /**
    * Schedules the periodic check while this member leads a group with other members. A change in the group restarts it.
    */
-  private scheduleCheck(): void {
-    if (this.timer !== null || !this.leadsOthers()) return;
-    this.timer = this.clock.setTimer(this.pauseMs, () => {
-      this.timer = null;
-      this.pauseMs = Math.min(2 * this.pauseMs, this.isIdle() ? IDLE_CHECK_MS : CHECK_MS);
-      this.check();
-      this.scheduleCheck();
-    });
+  private restartChecks(): void {
+    this.checks.stop();
+    this.checkCount = 0;
+    this.pauseMs = FIRST_CHECK_MS;
+    if (this.leadsOthers()) this.checks.start();
   }
 
   private isIdle(): boolean {
@@ -271,8 +270,11 @@ export class MembershipManager {
   }
 
   private check(): void {
+    const maxMs = this.isIdle() ? IDLE_CHECK_MS : CHECK_MS;
+    this.pauseMs = backoffDelayMs({ firstMs: 2 * FIRST_CHECK_MS, maxMs }, ++this.checkCount);
     this.checkedAtIndex = this.replicator.lastIndex;
     if (!this.leadsOthers()) {
+      this.checks.stop();
       if (this.transferTarget !== NO_PEER) this.replicator.spaceGuard.wantsHandover = false;
       this.transferTarget = NO_PEER;
       return;

@@ -1,5 +1,6 @@
 import { requireAddress } from '@rfs/base/address';
 import type { Timer } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { ReachabilityLog } from '@rfs/base/network';
@@ -32,8 +33,7 @@ export interface RaftPeerConnectionContext extends MemberRpcContext {
   readonly lost: (id: PeerId) => void;
 }
 
-const FIRST_PAUSE_MS = 10;
-const MAX_PAUSE_MS = 500;
+const RECONNECT_BACKOFF: Backoff = { firstMs: 10, maxMs: 500 };
 /** Messages are dropped while more than this many bytes are unacknowledged. Raft retransmits the necessary ones. */
 const MAX_UNACKNOWLEDGED_BYTES = 48 << 20;
 /** After this time or this many bytes, the next batch requests an acknowledgement. */
@@ -61,7 +61,7 @@ export class RaftPeerConnection {
   private isRequesting = false;
   private requestedBytes = 0;
   private requestedMs = Number.NEGATIVE_INFINITY;
-  private pauseMs = 0;
+  private failures = 0;
   private timer: Timer | null = null;
   private connecting = false;
   /** True if the last established connection has closed, and no connection attempt has been refused since. */
@@ -92,7 +92,7 @@ export class RaftPeerConnection {
 
   /** Reconnects without waiting for the retry delay. Called when the member has connected to this node. */
   retryNow(): void {
-    this.pauseMs = 0;
+    this.failures = 0;
     if (this.timer === null) return;
     this.timer.cancel();
     this.timer = null;
@@ -233,7 +233,7 @@ export class RaftPeerConnection {
       this.reachability.reached();
       this.handshakeDone = true;
       this.missed = false;
-      this.pauseMs = 0;
+      this.failures = 0;
       this.flush();
     };
     const timeoutMs = Math.max(context.stuckMs, MEMBER_CONNECTION_TIMEOUTS.handshakeTimeoutMs);
@@ -256,8 +256,7 @@ export class RaftPeerConnection {
   }
 
   private reconnectLater(): void {
-    this.pauseMs = Math.min(MAX_PAUSE_MS, Math.max(FIRST_PAUSE_MS, this.pauseMs * 2));
-    this.timer = this.context.clock.setTimer(this.pauseMs, () => {
+    this.timer = this.context.clock.setTimer(backoffDelayMs(RECONNECT_BACKOFF, ++this.failures), () => {
       this.timer = null;
       this.open();
     });
