@@ -1,5 +1,5 @@
 import { basename, dirname, join } from 'node:path';
-import type { Clock, Disk, Timer } from '@rfs/base/env';
+import { type Clock, type Disk, type PeriodicRun, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { StoreCorruption } from '@rfs/base/store';
 import type { RaftReplicator } from '../../consensus/replicator/index.js';
@@ -47,7 +47,7 @@ export class Checkpointer {
   /** A checkpoint without this entry is due, because a journal is damaged up to there. */
   requiredIndex = 0;
   private readonly deps: CheckpointerDeps;
-  private readonly stop = new AbortController();
+  private readonly task: PeriodicTask;
   private redundantIndex: number;
   /** Undefined after the journal was released from the local checkpoint. */
   private localIndex: number | undefined;
@@ -55,13 +55,20 @@ export class Checkpointer {
   private pendingIndex = Number.POSITIVE_INFINITY;
   /** Why the local checkpoint that is due has not been written. */
   private failure: { readonly reason: string; readonly retryMs: number } | undefined;
-  private timer: Timer | undefined;
   private running: Promise<void> = Promise.resolve();
 
   constructor(deps: CheckpointerDeps) {
     this.deps = deps;
     this.redundantIndex = deps.directories.checkpointIndex;
     this.localIndex = localCheckpointIndex(deps.disk, deps.directories.first);
+    const run = ({ signal }: PeriodicRun): Promise<void> => {
+      this.running = this.writeDue(signal);
+      return this.running;
+    };
+    this.task = new PeriodicTask(deps.clock, CHECK_MS, run, {
+      backoff: { firstMs: CHECK_MS, maxMs: RETRY_MS },
+      onFailure: (error) => deps.log.warn('the checkpoints could not be maintained', { error }),
+    });
   }
 
   /** The log index of the oldest checkpoint; infinite without one. The journal must keep later entries. */
@@ -85,17 +92,13 @@ export class Checkpointer {
   }
 
   /** Abandons a running checkpoint, and waits until it no longer uses the store. */
-  close(): Promise<void> {
-    this.stop.abort();
-    this.timer?.cancel();
-    return this.running;
+  async close(): Promise<void> {
+    this.task.stop();
+    await Promise.allSettled([this.running]);
   }
 
   start(): void {
-    if (this.stop.signal.aborted) return;
-    this.timer = this.deps.clock.setTimer(CHECK_MS, () => {
-      this.running = this.writeDue(this.stop.signal).then(() => this.start());
-    });
+    this.task.start();
   }
 
   /** Writes the checkpoints that are due, or ends the process if the store must be rebuilt. Calls must not overlap. */
