@@ -101,6 +101,7 @@ export class JournalContents {
   /** See `PersistedRaftLog.read`. The result ends before damage. Throws JournalCorruption if it would be empty. */
   read(from: LogIndex, to: LogIndex, maxBytes: number): LogEntry[] {
     if (from >= to) return [];
+    if (from < this.firstIndex && this.detached !== undefined) throw this.detached.cause;
     assert(from >= this.firstIndex && to <= this.lastIndex + 1, `entries ${from} to ${to} of ${this.lastIndex}`);
     this.load(from);
     const collector = new EntryCollector(this.extents, from, to, maxBytes);

@@ -33,6 +33,7 @@ function soleNamenode(t: TestContext, firstIndex: number) {
   const member = {
     firstIndex: firstIndex as LogIndex,
     hasOtherNamenode: false,
+    journalChecks: { damage: undefined },
     get appliedIndex() {
       return machine.appliedIndex as LogIndex;
     },
@@ -112,4 +113,11 @@ test('a damaged store is given up only for an intact checkpoint from which the j
   await runAt(21);
   assert.equal(exits.length, 1);
   await assert.rejects(restore(3, 1), /checkpoint-2 is damaged too/);
+});
+
+test('a checkpoint is due at once if the journal is damaged after the last one', async (t) => {
+  const { checkpointer, runAt } = soleNamenode(t, 1);
+  checkpointer.requiredIndex = 2;
+  assert.deepEqual(await runAt(3), [3, 'checkpoint-3']);
+  assert.deepEqual(await runAt(4), [3, 'checkpoint-3']);
 });

@@ -23,10 +23,9 @@ const MAX_AGE_MS = 86_400_000;
 export interface CheckpointerDeps {
   readonly directories: Pick<NameDirectories, 'first' | 'redundant' | 'fail' | 'checkpointIndex' | 'reserve'>;
   readonly store: ReplaceableLmdbStore;
-  readonly member: Pick<
-    RaftReplicator,
-    'appliedIndex' | 'firstIndex' | 'hasOtherNamenode' | 'appliedBytesAfter' | 'journalChecks'
-  >;
+  readonly member: Pick<RaftReplicator, 'appliedIndex' | 'firstIndex' | 'hasOtherNamenode' | 'appliedBytesAfter'> & {
+    readonly journalChecks: { readonly damage: object | undefined };
+  };
   /** The redundant name directories get a checkpoint after this many log entries. */
   readonly dueAfterEntries: number;
   /** The length that the journal may have without any checkpoint, and the one at which changes are blocked. */

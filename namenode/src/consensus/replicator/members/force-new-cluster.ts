@@ -117,6 +117,8 @@ function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpo
       `the remote store belongs to cluster ${checkpoint.clusterId}, but the journal in ${directory} to ${roster.clusterId}. Check rfs.store`,
     );
   }
+  // The reset to the checkpoint would silently discard the intact entries after the damage.
+  if (checkpoint && journal.damage && checkpoint.index < journal.damage.lastIndex) return journal.damage.cause;
   if (roster.members.some(({ id }) => id === journal.owner)) return roster;
   return new StartRefused(
     `member ${journal.owner}, whose journal is in ${directory}, is not a member of its group. Run this on a member, or use "rfs restore FILE"`,
