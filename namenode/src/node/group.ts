@@ -5,7 +5,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
-import type { IntegrityHistory, IntegrityHistoryStore } from '../consensus/integrity/index.js';
+import type { IntegrityHistoryStore } from '../consensus/integrity/index.js';
 import {
   type ConflictingGroupMonitor,
   HaTransitions,
@@ -24,7 +24,7 @@ import {
   type ReplicationObserver,
 } from '../consensus/replicator/index.js';
 import type { AssignmentProto } from '../generated/load.js';
-import { checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
+import { checkClusterSecret, checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
 import { openConflictingGroupMonitor } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
 import { type AssembledMember, assembleMember, type MemberDeps, type MemberState } from './member.js';
@@ -47,7 +47,7 @@ export interface RaftMemberDeps {
   readonly directories: NameDirectories;
   readonly history: IntegrityHistoryStore;
   /** Absent on a journal node. */
-  readonly state?: MemberState;
+  readonly state?: MemberState & { readonly sizes?: MemberDeps['details'] };
   readonly observer: ReplicationObserver;
   /** True if this node creates a new cluster when its directory is empty. */
   readonly bootstraps: boolean;
@@ -75,6 +75,7 @@ export async function openRaftMember(
   const directory = directories.first;
   checkNoSecurityDowngrade(config, directory);
   const secret = openClusterSecret(config, directory, base.bootstraps && nodeConfig.additional === undefined);
+  const secretChecksums = checkClusterSecret(config, directory, history.current.secretChecksums);
   const callerFor = (component: string): MemberRpcContext => ({
     user,
     secret,
@@ -100,7 +101,6 @@ export async function openRaftMember(
       }),
     (opened) => opened.close(),
   );
-  const canRejoin = nodeConfig.contacts.length > 0;
   let newClusterId = '';
   const deps: MemberDeps = {
     ...env,
@@ -141,9 +141,8 @@ export async function openRaftMember(
       },
     },
     versions,
-    canRejoin,
     scrubIntervalMs: config.get(options.scrubIntervalMs),
-    certificateExpiryMs: () => firstCertificateExpiryMs(env.certificates),
+    details: () => ({ ...state?.sizes?.(), certificateExpiryMs: firstCertificateExpiryMs(env.certificates) }),
   };
   const assembled: AssembledMember = await lifecycle.open(
     'member',
@@ -152,8 +151,14 @@ export async function openRaftMember(
   );
   const { replicator, group, membershipManager, integrity } = assembled;
   checkOwnJournal(replicator, nodeConfig, directory);
-  if (canRejoin) checkJournalOfGroup(replicator, history.current, directories.journal);
+  if (nodeConfig.contacts.length > 0) checkSoleVoterJournalIntact(replicator, directories.journal);
   replicator.watch(() => links.follow(group.roster));
+  replicator.watch(() => {
+    const others = group.members.filter(({ id }) => id !== group.self);
+    // A member that is catching up sees the rosters from before it joined.
+    if (replicator.leader === 0 || others.length === group.members.length) return;
+    history.update({ secretChecksums, contacts: others.map(peerAddress), ...(group.votes && { isRejoining: false }) });
+  });
   replicator.watch(leaderLogger(replicator, log, env.roleChanged));
   const member = {
     ...assembled,
@@ -168,14 +173,6 @@ export async function openRaftMember(
   lifecycle.add('rival monitor', () => rivals.close());
   integrity.start();
   return { ...member, rivals };
-}
-
-/** Throws JournalCorruption if a node with other members in its configuration must not use its journal. */
-function checkJournalOfGroup(replicator: RaftReplicator, history: IntegrityHistory, directory: string): void {
-  checkSoleVoterJournalIntact(replicator, directory);
-  if (replicator.isSoleVoter) return;
-  // A member that has crashed on an old segment, which it read for another member, would do so again.
-  if (history.isDamaged || history.unexplainedCrashes > 0) Array.from(replicator.scrubJournal());
 }
 
 /**

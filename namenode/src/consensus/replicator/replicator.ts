@@ -213,9 +213,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.core?.isRecovering ? this.core : undefined;
   }
 
-  /** See `Journal.scrub`. */
-  scrubJournal(from?: number): Generator<number, void> {
-    return this.journal.scrub(from);
+  /** The journal, for finding its damage. */
+  get journalChecks(): Pick<Journal, 'scrub' | 'damage' | 'sealDamage'> {
+    return this.journal;
   }
 
   /** See `RaftGroup.leased`. */
@@ -387,7 +387,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
 
   /** @inheritdoc ApplyLoopEntrySource */
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[] {
-    return this.core!.entries(from, to, maxBytes, maxCount);
+    const entries = this.core!.entries(from, to, maxBytes, maxCount);
+    if (entries.length === 0) throw this.journal.damage!.cause;
+    return entries;
   }
 
   /** @inheritdoc ApplyLoopEntrySource */
@@ -418,7 +420,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   applyBlocked(damage: StoreCorruption): void {
     if (this.isWithdrawn) this.withdraw(true);
     // A sole leader has acknowledged nothing beyond its state, so it can still serve reads. During the replay it cannot.
-    else if (this.leading) this.refuseAll(storeDamagedRefusal(damage));
+    else if (this.leading && !damage.isTotal) this.refuseAll(storeDamagedRefusal(damage));
     else this.failed(damage);
   }
 

@@ -23,7 +23,9 @@ const MAX_AGE_MS = 86_400_000;
 export interface CheckpointerDeps {
   readonly directories: Pick<NameDirectories, 'first' | 'redundant' | 'fail' | 'checkpointIndex' | 'reserve'>;
   readonly store: ReplaceableLmdbStore;
-  readonly member: Pick<RaftReplicator, 'appliedIndex' | 'firstIndex' | 'hasOtherNamenode' | 'appliedBytesAfter'>;
+  readonly member: Pick<RaftReplicator, 'appliedIndex' | 'firstIndex' | 'hasOtherNamenode' | 'appliedBytesAfter'> & {
+    readonly journalChecks: { readonly damage: object | undefined };
+  };
   /** The redundant name directories get a checkpoint after this many log entries. */
   readonly dueAfterEntries: number;
   /** The length that the journal may have without any checkpoint, and the one at which changes are blocked. */
@@ -41,6 +43,8 @@ export interface CheckpointerDeps {
  * redundant name directory, and a local one if no other namenode could replace a damaged store.
  */
 export class Checkpointer {
+  /** A checkpoint without this entry is due, because a journal is damaged up to there. */
+  requiredIndex = 0;
   private readonly deps: CheckpointerDeps;
   private readonly task: PeriodicTask;
   private redundantIndex: number;
@@ -76,7 +80,7 @@ export class Checkpointer {
 
   /** True if this is the only namenode, and a restart would rebuild its store. */
   private get canRebuild(): boolean {
-    return this.usableLocalIndex !== undefined;
+    return this.usableLocalIndex !== undefined && this.deps.member.journalChecks.damage === undefined;
   }
 
   /** A text for operators while the local checkpoint cannot be written. */
@@ -129,6 +133,7 @@ export class Checkpointer {
     const { directories, store, member, dueAfterEntries, journalBytes, log } = this.deps;
     const index = member.appliedIndex;
     const isDue =
+      this.redundantIndex < this.requiredIndex ||
       index - this.redundantIndex >= dueAfterEntries ||
       member.appliedBytesAfter(this.redundantIndex) >= journalBytes.max / 4;
     if (directories.redundant.length === 0 || !isDue) return;
@@ -171,7 +176,7 @@ export class Checkpointer {
   private async isLocalDue(): Promise<boolean> {
     const { member, directories, journalBytes, clock } = this.deps;
     const index = this.usableLocalIndex;
-    if (index === undefined || this.failure !== undefined) return true;
+    if (index === undefined || index < this.requiredIndex || this.failure !== undefined) return true;
     const file = await statIfExists(localCheckpointFile(directories.first, index));
     if (index > 0 && Math.abs(clock.nowMs() - (file?.mtimeMs ?? 0)) >= MAX_AGE_MS) return true;
     const dueBytes = Math.min(Math.max(journalBytes.retained, file?.size ?? 0), journalBytes.max / 4);

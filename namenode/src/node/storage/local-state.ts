@@ -204,6 +204,9 @@ export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeS
       engine: lmdbRaftSnapshotStore(store, directories, machine, replaced, env),
     },
     checkpointIndex: () => checkpointer?.checkpointIndex ?? 0,
+    requireCheckpoint: (index) => {
+      checkpointer!.requiredIndex = index;
+    },
     sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory(), copyProblem: copyProblem() }),
     attach: (member) => {
       integrity = member.integrity;

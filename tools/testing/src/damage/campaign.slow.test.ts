@@ -6,7 +6,13 @@ import { pause, type Random } from '@rfs/base/env';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { checkLmdbFile } from '@rfs/namenode/store';
 import { RFS_PROGRAM_PATH, resumeProcess, suspendProcess, until } from '../cluster/index.js';
-import { type CorruptibleMember, flipBit, startCorruptibleMembers } from './members.fixture.js';
+import {
+  type CorruptibleMember,
+  flipBit,
+  makeUnreadable,
+  readErrorEnvironment,
+  startCorruptibleMembers,
+} from './members.fixture.js';
 
 const ROUNDS = Number(process.env.DAMAGE_ROUNDS ?? 100);
 const LIMIT_MS = 20 * 60_000;
@@ -23,6 +29,7 @@ const SOLE_SETTINGS = ['-D', 'rfs.journal.retained.bytes=0', '-D', 'dfs.namenode
 /** The first that matches a member's log is the outcome of a round. */
 const OUTCOMES = [
   ['joined with a new journal', /the journal is damaged/],
+  ['dropped entries', /dropping damaged entries/],
   ['rebuilt its store', /rebuilt from the journal/],
   ['fetched a store', /store of \S+ is damaged|differs from that of/],
   ['settled its last write', /has lost a write/],
@@ -54,8 +61,10 @@ function damage(victim: CorruptibleMember, random: Random, isSole: boolean): str
   const end = readFileSync(path).findLastIndex((byte) => byte !== 0) + 1;
   if (end === 0) return damage(victim, random, isSole);
   const position = kind < 2 ? usedInStore(path, random) : end - 1 - random.below(kind === 2 ? 100 : end);
-  flipBit(path, position, random.below(8));
-  return `byte ${position} of ${path}`;
+  const isReadError = random.below(3) === 0;
+  if (isReadError) makeUnreadable(path, position);
+  else flipBit(path, position, random.below(8));
+  return `${isReadError ? 'unreadable' : 'wrong'} byte ${position} of ${path}`;
 }
 
 for (const size of [3, 1])
@@ -72,6 +81,7 @@ async function campaign(t: TestContext, size: number): Promise<void> {
     ...(isSole ? SOLE_SETTINGS : []),
   );
   const [random, loadRandom] = [seededRandom(SEED), seededRandom(SEED).fork('load')];
+  const environment = readErrorEnvironment(t);
   const counts: Record<string, number> = {};
   const count = (outcome: string): void => {
     counts[outcome] = (counts[outcome] ?? 0) + 1;
@@ -97,13 +107,13 @@ async function campaign(t: TestContext, size: number): Promise<void> {
       if (!isSupervised || !victim.process?.isGone) continue;
       t.diagnostic(`${victim.name} has exited: ${victim.process.log.slice(-1500)}`);
       count('exits of a process');
-      victim.start();
+      victim.start(environment);
     }
   };
   let isSupervised = false;
   for (const member of members) {
     await member.stop();
-    member.start();
+    member.start(environment);
     await untilHealthy();
   }
   const endMs = systemClock.monotonicMs() + LIMIT_MS;
@@ -121,7 +131,7 @@ async function campaign(t: TestContext, size: number): Promise<void> {
     const place = `round ${round}, ${signal}, ${damage(victim, random, isSole)}`;
     victim.process!.log = '';
     if (signal === 'SIGSTOP') resumeProcess(victim.pid);
-    else victim.start();
+    else victim.start(environment);
     isSupervised = true;
     await pause(systemClock, random.below(1000));
     await Promise.all([loading, untilHealthy().finally(() => stop.abort())]).catch((cause) =>

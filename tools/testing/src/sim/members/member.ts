@@ -26,7 +26,7 @@ import {
 import type { IntegrityReportProto } from '@rfs/namenode/generated/raft';
 import { readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
 import { throwDefect } from '@rfs/namenode/namespace/harness.fixture';
-import { assembleMember } from '@rfs/namenode/node';
+import { type AssembledMember, assembleMember } from '@rfs/namenode/node';
 import { VerifiedStore } from '@rfs/namenode/store';
 import { SIM_BLOCK_MANAGER_CONFIG, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
@@ -72,6 +72,7 @@ export class SimMemberMachine implements SimMember {
   /** The journal of a journal node that joined late begins after this index: the others had no older entries. */
   private journalBegan = 0;
   corrupted = false;
+  unreadablePath: string | undefined;
   hasLostWrites = false;
   private readonly history = {
     current: EMPTY_INTEGRITY_HISTORY,
@@ -128,7 +129,11 @@ export class SimMemberMachine implements SimMember {
     const { running } = this;
     const isSpoiled =
       this.image.isSpoiled || running?.store.isSpoiled === true || running?.integrity.isTrusted === false;
-    return this.corrupted || this.hasLostWrites || isSpoiled;
+    return this.corrupted || this.hasLostWrites || this.hasUnreadableSegment || isSpoiled;
+  }
+
+  private get hasUnreadableSegment(): boolean {
+    return this.unreadablePath !== undefined && (this.disk.stopped || this.disk.exists(this.unreadablePath));
   }
 
   get isOn(): boolean {
@@ -139,6 +144,7 @@ export class SimMemberMachine implements SimMember {
     const { world } = this;
     const process = new SimProcess(world.scheduler, this.clock, (work) => this.guard(process, work));
     this.process = process;
+    this.hasLostWrites ||= this.hasUnreadableSegment;
     world.raftChecker.forget(this.id);
     this.guard(process, () => {
       world.bugHooks.beforeStart?.(this);
@@ -171,6 +177,7 @@ export class SimMemberMachine implements SimMember {
     this.imageDirectory = '';
     this.journalBegan = 0;
     this.corrupted = false;
+    this.unreadablePath = undefined;
     this.hasLostWrites = false;
     this.history.current = EMPTY_INTEGRITY_HISTORY;
   }
@@ -282,7 +289,7 @@ export class SimMemberMachine implements SimMember {
         fatal,
       });
     const { store, machine, namenode } = state;
-    const { replicator, integrity, membershipManager, source } = assembleMember({
+    const { replicator, integrity, membershipManager, source, onReport }: AssembledMember = assembleMember({
       clock: process,
       random,
       defer,
@@ -291,7 +298,7 @@ export class SimMemberMachine implements SimMember {
       disk,
       directories: { disk, first: SIM_NAME_DIRECTORY, journal: SIM_JOURNAL_DIRECTORY },
       history: this.history,
-      state: namenode && { ...namenode, machine, blocks, sizes: namenode.replication.engine && (() => ({})) },
+      state: namenode && { ...namenode, machine, blocks, persist: () => state.compact(replicator) },
       peers: {
         ...SIM_RAFT_SETTINGS,
         send: (messages) => this.send(messages),
@@ -307,9 +314,8 @@ export class SimMemberMachine implements SimMember {
         limits: { ...SIM_JOURNAL_LIMITS, applyCount: this.endpoint % 2 === 0 ? 8 : 1 },
       },
       versions: world.upgrade.versionsOf(machine),
-      canRejoin: true,
       scrubIntervalMs: SCRUB_MS,
-      certificateExpiryMs: () => undefined,
+      details: () => ({}),
     });
     // After a mere power cut, a true sole voter would need `rfs restore --in-place`, which is not simulated.
     if (this.hasLostWrites && replicator.isSoleVoter) {
@@ -322,7 +328,18 @@ export class SimMemberMachine implements SimMember {
       ? undefined
       : new SimNamenodeProcess(world, this, process, replicator, replicatedLog, machine, blocks, loaderPace, defer);
     const verified = namenode?.store;
-    this.running = { process, replicator, machine, store, verified, integrity, membershipManager, source, server };
+    this.running = {
+      process,
+      replicator,
+      machine,
+      store,
+      verified,
+      integrity,
+      membershipManager,
+      source,
+      server,
+      onReport,
+    };
     this.id = replicator.self;
     if (!this.hasLostWrites) world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal);
     this.savedMap.load(this.running, blocks);
@@ -370,6 +387,13 @@ export class SimMemberMachine implements SimMember {
       },
       attach: (replicator) => replicator,
       compact: (replicator) => {
+        const { firstIndex, isFetching, loop } = replicator;
+        const isKept = isFetching || loop.damage !== undefined || firstIndex <= this.imageIndex + 1;
+        assertInvariant(
+          isKept,
+          'retention',
+          () => `${this.id} keeps entries from ${firstIndex}, its store has ${this.imageIndex}`,
+        );
         this.keepImage(this.running!);
         replicator.compactBelow((this.imageIndex + 1) as LogIndex);
       },
@@ -402,7 +426,8 @@ export class SimMemberMachine implements SimMember {
       const { name, message } = error as Error;
       if (error instanceof InvariantViolation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
-      else if (name === 'JournalCorruption' && this.corrupted) world.operator.lost(this);
+      else if (name === 'JournalCorruption' && (this.corrupted || (this.hasUnreadableSegment && !this.running)))
+        world.operator.lost(this);
       else throw new InvariantViolation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
     }
   }
@@ -412,8 +437,8 @@ export class SimMemberMachine implements SimMember {
     const expected = error.name === 'PowerLost' || DISK_FAULTS.includes((error as NodeJS.ErrnoException).code ?? '');
     assertInvariant(
       expected ||
-        (error.cause instanceof StoreCorruption && this.isHarmed) ||
-        (error.name === 'JournalCorruption' && this.corrupted),
+        (error instanceof StoreCorruption && error.isTotal && this.running?.replicator.isSoleVoter === true) ||
+        (error.name === 'JournalCorruption' && (this.corrupted || this.hasUnreadableSegment)),
       'fatal',
       () => `${this.id}: ${error.stack}`,
     );
@@ -434,7 +459,7 @@ export class SimMemberMachine implements SimMember {
   }
 
   private broadcast(report: IntegrityReportProto): void {
-    const deliver = ({ integrity }: VolatileMemberState): void => integrity.onReport(report);
+    const deliver = ({ onReport }: VolatileMemberState): void => onReport(report);
     for (const to of this.world.members) if (to !== this) this.world.query(this, to, deliver, () => {});
   }
 
