@@ -81,7 +81,7 @@ groups:
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: '{{ $labels.instance }} is damaged, makes no progress or keeps restarting.'
+          summary: '{{ $labels.instance }} is damaged, is low on disk space, makes no progress or keeps restarting.'
           action: '"rfs haadmin -status" names the cause. Do not stop another member.'
           runbook: docs/guides/emergencies/damaged-member.md
       - alert: RfsMemberRepaired

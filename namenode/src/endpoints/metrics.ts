@@ -115,7 +115,7 @@ const GROUP_GAUGES: readonly Reading<GroupSources>[] = [
   ['rfs_raft_is_leader', '1 while this node is the Raft leader', ({ replication }) => Number(replication.leading)],
   [
     'rfs_member_healthy',
-    '0 while this member is damaged, disputed, recovering or stalled, or keeps restarting',
+    '0 while this member is damaged, disputed, recovering, stalled or low on space, or keeps restarting',
     ({ integrity }) => Number(integrity.own.problem === undefined),
   ],
   [

@@ -141,6 +141,7 @@ export async function openRaftMember(
       },
     },
     versions,
+    isLowOnSpace: () => directories.reserve.isLow,
     scrubIntervalMs: config.get(options.scrubIntervalMs),
     details: () => ({ ...state?.sizes?.(), certificateExpiryMs: firstCertificateExpiryMs(env.certificates) }),
   };

@@ -64,6 +64,8 @@ export interface MemberDeps {
   readonly snapshots: RaftSnapshotTransport & Pick<RaftSnapshotClient, 'journalStart'>;
   readonly raft: Pick<ReplicatorOptions, 'observer' | 'limits' | 'alone' | 'identity' | 'context'>;
   readonly versions: MemberLogVersions;
+  /** See `SuperuserDiskReserve.isLow`. */
+  readonly isLowOnSpace: () => boolean;
   readonly scrubIntervalMs: number;
   /** What the status of this member shows beside its integrity. */
   readonly details: () => Partial<MemberIntegrityProto>;
@@ -133,6 +135,7 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
       peers.broadcast({ ...report, parityScan: scans.parityScan });
     },
     fetched,
+    obstacle: () => fetcher?.obstacle,
   });
   const scans = new ScanProgress({ ...deps, scrubber: integrity.scrubber, parityScan: state?.blocks.parityScan });
   const onReport = (report: IntegrityReportProto): void => {

@@ -17,7 +17,7 @@ export class StoreCorruption extends RowMiss {
     super();
     this.finding = finding;
     this.message =
-      `The store of the namespace is damaged: ${finding}. Unless another namenode has an intact copy, restore a ` +
+      `The store of the namespace is damaged: ${finding}. Unless another namenode or a checkpoint has an intact copy, restore a ` +
       'backup with "rfs restore FILE"';
   }
 }

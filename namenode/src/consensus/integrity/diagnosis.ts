@@ -18,6 +18,9 @@ export interface IntegritySymptoms {
   /** The last applied entry of a member that makes no progress. */
   readonly stalledAt: number | undefined;
   readonly keepsRestarting: boolean;
+  readonly isLowOnSpace: boolean;
+  /** Why the last state transfer has failed, and on which member. */
+  readonly obstacle: { readonly name: string; readonly reason: string } | undefined;
 }
 
 export type IntegrityDiagnosis = Pick<MemberIntegrityProto, 'condition' | 'problem'>;
@@ -39,7 +42,7 @@ export function isStateSafeToCopy(diagnosis: IntegrityDiagnosis): boolean {
 /** A condition as operators see it, such as "journal damaged". */
 export function formatIntegrityCondition(condition: MemberCondition): string {
   const [name = 'unknown'] = Object.entries(MemberCondition).find(([, number]) => number === condition) ?? [];
-  return name.toLowerCase().replace('_', ' ');
+  return name.toLowerCase().replaceAll('_', ' ');
 }
 
 /** The most serious condition of a member, and all its problems. */
@@ -74,7 +77,7 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
   } else if (stalledAt !== undefined && missingVoters === undefined) {
     yield [
       MemberCondition.STALLED,
-      `${name} makes no progress after log entry ${stalledAt}. Check its log, its disk and its connection to the other members.`,
+      `${name} makes no progress after log entry ${stalledAt}. ${obstacleText(symptoms) ?? 'Check its log, its disk and its connection to the other members.'}`,
     ];
   }
   if (missingVoters !== undefined) {
@@ -101,12 +104,23 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
       `${name} has crashed ${count} times within ${windowMs / 60_000} minutes. Check its log.`,
     ];
   }
+  if (symptoms.isLowOnSpace) {
+    yield [
+      MemberCondition.LOW_ON_SPACE,
+      `The disk of ${name} is nearly full. Add space, or delete files as a superuser.`,
+    ];
+  }
 }
 
-function repairText({ name, repair, storeDamage }: IntegritySymptoms): string {
+function obstacleText({ obstacle }: IntegritySymptoms): string | undefined {
+  return obstacle && `Its state transfer has failed on ${obstacle.name}, and will be retried: ${obstacle.reason}.`;
+}
+
+function repairText(symptoms: IntegritySymptoms): string {
+  const { name, repair, storeDamage } = symptoms;
   switch (repair) {
     case 'running':
-      return 'It is fetching an intact copy.';
+      return obstacleText(symptoms) ?? 'It is fetching an intact copy.';
     case 'no source':
       return 'No running namenode has an undisputed copy, and no replicas are deleted. Start one. Otherwise see docs/guides/emergencies/damaged-member.md, whose last resort is "rfs restore FILE".';
     case 'recurred':
@@ -116,6 +130,6 @@ function repairText({ name, repair, storeDamage }: IntegritySymptoms): string {
         ? 'Restart it.'
         : 'No replicas are deleted. Restore the database and restart the namenodes, or use "rfs restore FILE".';
     default:
-      return 'It will fetch an intact copy.';
+      return obstacleText(symptoms) ?? 'It will fetch an intact copy.';
   }
 }

@@ -8,6 +8,7 @@ import { type IntegrityReportProto, MemberCondition, type MemberIntegrityProto }
 import type { VerifiedStore } from '../../store/index.js';
 import type { PeerId } from '../raft/index.js';
 import type { RaftGroupView, RaftReplicator } from '../replicator/index.js';
+import type { StateTransferObstacle } from '../state-transfer/index.js';
 import {
   diagnoseMemberIntegrity,
   hasMemberAbandonedState,
@@ -47,6 +48,10 @@ export interface IntegrityMonitorDeps {
   readonly broadcast: (report: IntegrityReportProto) => void;
   /** See `RaftSnapshotFetcher.progress`. */
   readonly fetched: () => number | undefined;
+  /** See `RaftSnapshotFetcher.obstacle`. */
+  readonly obstacle: () => StateTransferObstacle | undefined;
+  /** See `SuperuserDiskReserve.isLow`. */
+  readonly isLowOnSpace: () => boolean;
   readonly scrubIntervalMs: number;
   /** What the status of this member shows beside its integrity. */
   readonly details: () => Partial<MemberIntegrityProto>;
@@ -287,7 +292,7 @@ export class IntegrityMonitor {
   }
 
   private tick(): void {
-    const { replicator, group, history, fetched } = this.deps;
+    const { replicator, group, history, fetched, clock } = this.deps;
     const { reports } = this;
     this.nextTickMs = REPORT_MS;
     if (replicator.membership === undefined) return;
@@ -306,7 +311,8 @@ export class IntegrityMonitor {
     // The others must first learn of the need, so that two members do not begin at once.
     if (repair === 'due' && hasMemberAbandonedState(this.announced) && reports.isOwnTurn) this.repairState();
     this.repairJournal(journal);
-    this.announce(repair === 'due');
+    // A member that waits for its next attempt does not hold up the others.
+    this.announce(repair === 'due' && clock.monotonicMs() + REPORT_MS >= this.nextRepair.atMs);
   }
 
   private announce(awaitsRepair: boolean): void {
@@ -358,6 +364,7 @@ export class IntegrityMonitor {
   private symptoms(): IntegritySymptoms {
     const { replicator, group, history, clock } = this.deps;
     const nameOf = (peer: PeerId): string => group.members.find(({ id }) => id === peer)?.name ?? `member ${peer}`;
+    const obstacle = this.deps.obstacle();
     return {
       name: nameOf(group.self),
       storeDamage: this.storeDamage,
@@ -368,6 +375,8 @@ export class IntegrityMonitor {
       disputes: this.disputes().map(nameOf),
       missingVoters: replicator.recovery?.missingVoters.map(nameOf),
       stalledAt: this.reports.isStalled ? replicator.appliedIndex : undefined,
+      isLowOnSpace: this.deps.isLowOnSpace(),
+      obstacle: obstacle && { name: nameOf(obstacle.source ?? group.self), reason: obstacle.reason },
       keepsRestarting: isCrashLooping(history.current, clock.nowMs()),
     };
   }

@@ -49,11 +49,12 @@ export class PeerReports {
     return this.present.filter(({ from, appliedIndex }) => voters.includes(from) && appliedIndex >= minIndex);
   }
 
-  /** The most up-to-date namenode with an undisputed state. */
+  /** The most up-to-date namenode with an undisputed state, preferably one that has room for a snapshot. */
   get source(): IntegrityReportProto | undefined {
+    const lacksRoom = ({ integrity }: IntegrityReportProto) => Number(integrity.copyProblem !== undefined);
     return this.presentNamenodes
       .filter(({ integrity }) => isStateSafeToCopy(integrity))
-      .sort((a, b) => b.appliedIndex - a.appliedIndex)[0];
+      .sort((a, b) => lacksRoom(a) - lacksRoom(b) || b.appliedIndex - a.appliedIndex)[0];
   }
 
   get bestState(): IntegrityFacts['peerState'] {

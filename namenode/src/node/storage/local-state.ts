@@ -120,8 +120,12 @@ async function openStore(directory: string, { config, env, directories, openMach
  * Opens the store after a check, and never uses one that has failed it. A member that another namenode can repair runs
  * with a placeholder. Any other rebuilds the store, or throws StartRefused.
  */
-async function openChecked(directory: string, deps: NamenodeStateDeps): ReturnType<typeof openStore> {
+async function openChecked(
+  directory: string,
+  deps: NamenodeStateDeps,
+): Promise<Awaited<ReturnType<typeof openStore>> & { readonly isRebuilt?: true }> {
   const { env, directories, history } = deps;
+  const readJournal = () => inspectJournal(directories.disk, directories.journal);
   const checkpointIndex = localCheckpointIndex(env.disk, directories.first);
   await removeLocalCheckpoints(env.disk, directories.first, checkpointIndex);
   const maxBytes = startupStoreCheckBytes(history.current);
@@ -129,16 +133,18 @@ async function openChecked(directory: string, deps: NamenodeStateDeps): ReturnTy
   if (isThorough) env.log.info('verifying the whole store after damage or repeated crashes', { directory });
   try {
     const { index } = await readClosedStoreLogPosition(env, directory, maxBytes);
-    if (index < checkpointIndex) throw new StoreCorruption('it is missing, or older than its checkpoint');
+    // The first test only saves reading the journal at each start.
+    if (index < checkpointIndex && index < (readJournal()?.log.firstIndex ?? 0) - 1)
+      throw new StoreCorruption('it is missing, or older than the journal');
     if (isThorough) history.update({ unexplainedCrashes: 0 });
     return await openStore(directory, deps);
   } catch (error) {
     if (error instanceof NewerRelease) error.message = `${directory}: ${error.message}`;
     if (!(error instanceof StoreCorruption)) throw error;
-    const journal = inspectJournal(directories.disk, directories.journal);
+    const journal = readJournal();
     if (journal === undefined || !hasOtherNamenodeIn(journal)) {
       await restoreLocalCheckpoint(env, directory, journal?.log, error);
-      return openStore(directory, deps);
+      return { ...(await openStore(directory, deps)), isRebuilt: true };
     }
     const opened = await openStore(join(directories.first, PLACEHOLDER), deps);
     opened.store.report(error);
@@ -173,7 +179,7 @@ export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeS
   const { env, listener, directories } = deps;
   let storeDirectory = await openStateDirectory(env.disk, directories.first, env);
   beginWarmUp(join(storeDirectory, LMDB_FILE), deps);
-  const { store, machine } = await openChecked(storeDirectory, deps);
+  const { store, machine, isRebuilt } = await openChecked(storeDirectory, deps);
   let integrity: IntegrityMonitor;
   const replaced = (done: () => void): void => {
     const old = basename(storeDirectory);
@@ -210,6 +216,7 @@ export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeS
     sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory(), copyProblem: copyProblem() }),
     attach: (member) => {
       integrity = member.integrity;
+      if (isRebuilt) integrity.repairCount++;
       checkpointer = startCheckpointer(store, member, deps);
       return new RowPrefetchingLog(member.replicator, machine);
     },

@@ -314,6 +314,7 @@ export class SimMemberMachine implements SimMember {
         limits: { ...SIM_JOURNAL_LIMITS, applyCount: this.endpoint % 2 === 0 ? 8 : 1 },
       },
       versions: world.upgrade.versionsOf(machine),
+      isLowOnSpace: () => false,
       scrubIntervalMs: SCRUB_MS,
       details: () => ({}),
     });
