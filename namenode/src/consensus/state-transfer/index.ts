@@ -4,6 +4,7 @@ export type {
   RaftSnapshotStore,
   RaftSnapshotTransport,
   StateLogPosition,
+  StateTransferObstacle,
 } from './contract.js';
 export { RaftSnapshotFetcher, type RaftSnapshotFetcherOptions } from './fetcher.js';
 export {
