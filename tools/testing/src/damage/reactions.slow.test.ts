@@ -43,13 +43,30 @@ test('a backup, an export and fsck that are the first to meet damage continue on
     await rfs('dfsadmin -safemode wait');
     const [leader, follower] = await byRole();
     const victim = command.startsWith('fsck') ? leader : follower;
-    // An export makes the store durable.
-    await (await fetch(`http://${victim.described.http}/api/v1/export?user.name=nobody`)).arrayBuffer();
+    await flushStore(victim);
     const { storeFile } = victim;
     corruptTextInFile(storeFile, rootEntryKeySuffix('ledger'));
     await rfs(command.replace('FILE', `${victim.nameDirectory}-output`));
     await until(`the store is replaced after ${command}`, () => victim.storeFile !== storeFile);
   }
+});
+
+test('/jmx works with a damaged row, and a namenode that cannot roll back a change is repaired without a restart', async (t) => {
+  const { rfs, byRole, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', '3');
+  await rfs('fs -mkdir /ledger');
+  await untilHealthy();
+  const [, first, second] = await byRole();
+  await flushStore(first);
+  // The row of the change feed borders on the empty table of the encryption zones.
+  corruptTextInFile(first.storeFile, 'ledger');
+  assert.match(await (await fetch(`http://${first.described.http}/jmx`)).text(), /"NumEncryptionZones" : -1/);
+  await untilHealthy();
+  await rfs('fs -touchz /journal');
+  await flushStore(second);
+  for (const text of [rootEntryKeySuffix('journal'), 'supergroup']) corruptTextInFile(second.storeFile, text);
+  await rfs('fs -mv /journal /renamed');
+  await untilHealthy();
+  assert.equal(await second.caller.exists('/renamed'), true);
 });
 
 test('a member whose configuration names no other members replaces its journal', async (t) => {
@@ -97,4 +114,9 @@ async function restartWithDamagedJournal(
   await victim.stop();
   corruptTextInFile(victim.segments.at(-1)!, '/ledger');
   victim.start({}, ...words);
+}
+
+/** An export begins with a flush. */
+async function flushStore({ described }: CorruptibleMember): Promise<void> {
+  await (await fetch(`http://${described.http}/api/v1/export?user.name=nobody`)).arrayBuffer();
 }

@@ -189,6 +189,8 @@ export class RaftChecker {
     for (let index = Math.max(seen.committed + 1, log.firstIndex); index <= committed; index++) {
       const term = log.term(index as LogIndex) as Term;
       const known = this.committedTerms.get(index);
+      // Damage may hide an entry that the member no longer needs, and that was checked in an earlier run.
+      if (term === undefined && known !== undefined && index < core.appliedIndex) continue;
       if (known === undefined) {
         this.committed = Math.max(this.committed, index);
         this.committedTerms.set(index, term);
