@@ -9,14 +9,18 @@ export type RowMissPolicy = 'WAIT' | 'WAIT_BRIEFLY' | 'THROW';
 /** A row is not in memory. This is neither a defect nor a result: the same read may succeed later. */
 export class RowMiss extends Error {
   override readonly name: string = 'RowMiss';
+
+  constructor(whenFetched?: RowMiss['whenFetched']) {
+    super('a row of the namespace could not be read from the remote store');
+    // Without a function in a field, the error can be sent to another thread.
+    if (whenFetched !== undefined) this.whenFetched = whenFetched;
+  }
+
   /**
    * Calls `done(true)` when it is worth reading again, or `done(false)`, maybe at once, if the store does not respond.
    */
-  readonly whenFetched: (done: (isFetched: boolean) => void) => void;
-
-  constructor(whenFetched: RowMiss['whenFetched'] = (done) => done(false)) {
-    super('a row of the namespace could not be read from the remote store');
-    this.whenFetched = whenFetched;
+  whenFetched(done: (isFetched: boolean) => void): void {
+    done(false);
   }
 }
 

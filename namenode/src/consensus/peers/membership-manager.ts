@@ -142,7 +142,9 @@ export class MembershipManager {
       return;
     }
     const stays = (peer: PeerId): boolean => replaced.every((member) => member.id !== peer);
-    const members = [...roster.members.filter((member) => stays(member.id)), { ...node, id }];
+    // A spare that has lost its journal may already have taken the place for which it was assigned.
+    const { replaces } = replaced.find(({ name }) => name === node.name) ?? node;
+    const members = [...roster.members.filter((member) => stays(member.id)), { ...node, id, replaces }];
     const voters = membership.voters.filter(stays);
     const learners = [...membership.learners.filter(stays), id];
     this.log.info('a node joins the group', {
