@@ -93,7 +93,7 @@ export interface AssembledMember {
  * this order. Throws JournalCorruption or StartRefused.
  */
 export function assembleMember(deps: MemberDeps): AssembledMember {
-  const { clock, random, defer, log, state, peers, snapshots: transport, versions } = deps;
+  const { clock, random, defer, log, history, state, peers, snapshots: transport, versions } = deps;
   const { disk, first: directory, journal } = deps.directories;
   const isJournalNode = state === undefined;
   const { applier, engine, onReset } = state?.replication ?? journalNodeReplication();
@@ -119,7 +119,12 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
   const clusterId = (): string => group.roster.clusterId || state?.machine.groupId || replicator.storedRoster.clusterId;
   const fetched = (): number | undefined => fetcher?.progress;
   const integrity: IntegrityMonitor = new IntegrityMonitor({
-    ...deps,
+    clock,
+    log,
+    history,
+    scrubIntervalMs: deps.scrubIntervalMs,
+    details: deps.details,
+    isLowOnSpace: deps.isLowOnSpace,
     replicator,
     group,
     state: state && {
@@ -137,7 +142,12 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
     fetched,
     obstacle: () => fetcher?.obstacle,
   });
-  const scans = new ScanProgress({ ...deps, scrubber: integrity.scrubber, parityScan: state?.blocks.parityScan });
+  const scans = new ScanProgress({
+    clock,
+    history,
+    scrubber: integrity.scrubber,
+    parityScan: state?.blocks.parityScan,
+  });
   const onReport = (report: IntegrityReportProto): void => {
     if (report.from === replicator.leader) scans.adoptParityScan(report.parityScan);
     integrity.onReport(report);

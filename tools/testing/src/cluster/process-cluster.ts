@@ -46,6 +46,7 @@ export interface ClusterDescription {
   readonly conf: string;
   /** Only a secure cluster has this. */
   readonly tls?: { readonly ca: string; readonly directory: string };
+  readonly spares?: readonly Pick<ClusterDescription['namenodes'][number], 'id' | 'pid' | 'rpc' | 'http' | 'dir'>[];
   readonly namenodes: readonly {
     readonly id: string;
     /** Only with `--nameservices`: ns1, ns2 and so on. */
