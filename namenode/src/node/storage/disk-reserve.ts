@@ -54,7 +54,7 @@ export class SuperuserDiskReserve {
   checkRoom(bytes: number): string | undefined {
     const neededBytes = bytes + this.reserveBytes;
     if (neededBytes <= this.availableBytes) return undefined;
-    return `its disk lacks the ${formatBytes(neededBytes)} of free space that a copy of the store needs`;
+    return `a copy of the store needs at least ${formatBytes(neededBytes)} of free space`;
   }
 
   /** Runs `copy` if its size fits beside the reserve and the other running copies. Otherwise rejects with the reason. */
