@@ -254,6 +254,19 @@ test('a leader with a full disk transfers leadership to a member with free space
   managed.membershipManager.close();
 });
 
+test('a leader with a nearly full disk hands over only once, because the other disks may be as full', () => {
+  const { group, membershipManager } = new ManagedGroup();
+  const { replicator } = group.leader!;
+  replicator.spaceGuard.wantsHandover = true;
+  membershipManager.start();
+  group.run(1500);
+  assert.equal(replicator.leading, false);
+  group.leader!.replicator.transferTo(replicator.self);
+  group.run(1500);
+  assert.equal(replicator.leading, true);
+  membershipManager.close();
+});
+
 test('a leader with a hung disk transfers leadership in time, is no candidate again, and follows later', () => {
   const managed = new ManagedGroup();
   const { group, membershipManager, leaderId } = managed;

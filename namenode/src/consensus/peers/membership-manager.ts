@@ -243,6 +243,10 @@ export class MembershipManager {
     this.checkCount = 0;
     this.pauseMs = FIRST_CHECK_MS;
     if (this.leadsOthers()) this.checks.start();
+    else if (this.transferTarget !== NO_PEER) {
+      this.replicator.spaceGuard.wantsHandover = false;
+      this.transferTarget = NO_PEER;
+    }
   }
 
   private isIdle(): boolean {
@@ -276,9 +280,7 @@ export class MembershipManager {
     this.pauseMs = backoffDelayMs({ firstMs: 2 * FIRST_CHECK_MS, maxMs }, ++this.checkCount);
     this.checkedAtIndex = this.replicator.lastIndex;
     if (!this.leadsOthers()) {
-      this.checks.stop();
-      if (this.transferTarget !== NO_PEER) this.replicator.spaceGuard.wantsHandover = false;
-      this.transferTarget = NO_PEER;
+      this.restartChecks();
       return;
     }
     if (this.shouldStepDown()) {
