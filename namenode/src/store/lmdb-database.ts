@@ -91,7 +91,7 @@ export interface LmdbSpace {
 
 /** The sizes after the newest transaction. */
 export function lmdbSpaceOf(database: LmdbNativeDatabase): LmdbSpace {
-  const stats = database.getStats() as Record<
+  const stats = readStats(database) as Record<
     'pageSize' | 'lastPageNumber' | 'treeBranchPageCount' | 'treeLeafPageCount' | 'overflowPages',
     number
   >;
@@ -99,6 +99,16 @@ export function lmdbSpaceOf(database: LmdbNativeDatabase): LmdbSpace {
   const fileBytes = (stats.lastPageNumber + 1) * pageBytes;
   const usedBytes = (stats.treeBranchPageCount + stats.treeLeafPageCount + stats.overflowPages) * pageBytes;
   return { pageBytes, fileBytes, usedBytes, reusableBytes: fileBytes - usedBytes };
+}
+
+function readStats(database: LmdbNativeDatabase): unknown {
+  try {
+    return database.getStats();
+  } catch {
+    // A read that has met a damaged page leaves the shared transaction unusable. Any other error recurs.
+    database.resetReadTxn();
+    return database.getStats();
+  }
 }
 
 /** The address of bytes in the memory of the process. */

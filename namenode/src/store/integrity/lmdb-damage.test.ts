@@ -96,3 +96,15 @@ test('a flipped bit in the structure of a page is found, or changes no row', asy
   assert.ok(found > 40, `${found} were found`);
   for (const length of [0, 100, 3 * pageBytes]) assert.ok(check(intact.subarray(0, length)) instanceof StoreCorruption);
 });
+
+test('the sizes of a store can be read after a pointer to a missing page', async (t) => {
+  const { intact: bytes, open } = await written(t);
+  const pageBytes = bytes.readUInt32LE(48);
+  // The first node of a branch begins with the number of its child.
+  for (let page = 2 * pageBytes; page < bytes.length; page += pageBytes)
+    if (bytes.readUInt16LE(page + 18) === 1) bytes.writeUInt32LE(1 << 30, page + 24 + bytes.readUInt16LE(page + 24));
+  const store = open(bytes);
+  assert.throws(() => store.get(keyOf(0)), StoreCorruption);
+  assert.equal(store.space.pageBytes, pageBytes);
+  await close(store);
+});
