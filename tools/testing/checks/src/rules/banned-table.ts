@@ -237,6 +237,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   },
   { path: 'namenode/src/store/remote/serve-engine.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'namenode/src/node/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
+  { path: 'tools/testing/src/damage/crashing-entry.fixture.ts', kinds: ['exit'], reason: 'plants a crash' },
   { path: 'features/migration/src/export/live-image.ts', kinds: ['fs'], reason: 'the temporary file of an image' },
   {
     path: 'features/migration/src/export/image-file.ts',
