@@ -4,6 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import { type BlockId, type GenerationStamp, isId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
+import { catchStoreCorruption } from '@rfs/base/store';
 import { escapeControlChars, hasControlChars } from '@rfs/base/text';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
@@ -244,7 +245,10 @@ export class DatanodeService {
     if (datanode !== undefined) this.storageRecorder.record(datanode);
     const keys = datanode?.uuid === datanodeID.datanodeUuid ? this.blockTokens.updateFor(datanode) : undefined;
     if (keys !== undefined) cmds.unshift({ cmdType: CommandType.KeyUpdateCommand, keyUpdateCmd: { keys } });
-    const trial = this.leadership.leading ? readMigrationTrial(this.machine.tree.store) : undefined;
+    // A namenode with a damaged store deletes no replicas, and datanodes end a trial only when told that it is finalized.
+    const trial = this.leadership.leading
+      ? catchStoreCorruption(() => readMigrationTrial(this.machine.tree.store))
+      : undefined;
     return {
       cmds,
       haStatus: {

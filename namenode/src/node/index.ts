@@ -9,6 +9,7 @@ export { openDataProcess } from './data-process/launcher.js';
 export type { NamenodeEnv, OfflineCommandEnv } from './env.js';
 export type { FeatureOpenContext, FeatureStartContext, NamenodeFeature, StartedFeature } from './feature.js';
 export { startJournalNode } from './journal-node.js';
+export { type AssembledMember, assembleMember, type StateReplication } from './member.js';
 export { checkFeatureSettings, missingFeatureRouteRefusal } from './missing-features.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { nodeConfigOf } from './node-config.js';
@@ -33,6 +34,7 @@ export {
   storeWithoutJournal,
   withStoppedNamenode,
 } from './offline/stopped-node.js';
+export { listDiscardableEntries, traceUnappliedEntries } from './offline/unapplied-entries.js';
 export { UnpackedBackup } from './offline/unpacked-backup.js';
 export { rpcAddress } from './ports/addresses.js';
 export { Services } from './services.js';

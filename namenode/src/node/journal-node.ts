@@ -2,7 +2,6 @@ import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { crossSitePolicyFromConfig } from '@rfs/base/http';
-import type { LogIndex } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
 import { monitorCertificateExpiry } from '@rfs/base/tls';
@@ -17,7 +16,6 @@ import {
   superuserRule,
 } from '@rfs/protocol/users';
 import { addRaftGroupProtocol } from '../consensus/peers/index.js';
-import { JournalNodeApplier } from '../consensus/replicator/index.js';
 import { addHaProtocol, NamenodeMetrics, openNamenodeHttpPort } from '../endpoints/index.js';
 import { NEWEST_LOG_VERSION } from '../namespace/index.js';
 import { mustRejoinRaftGroup } from './conflicting-groups.js';
@@ -26,7 +24,7 @@ import { openRaftMember, startRaftGroupJoiner } from './group.js';
 import { withJournalRepair } from './journal-repair.js';
 import { logInMember } from './login.js';
 import type { RunningNamenode } from './node.js';
-import { nodeConfigOf } from './node-config.js';
+import type { NodeConfig } from './node-config.js';
 import { httpAddress, rpcAddress } from './ports/addresses.js';
 import { httpHosts, httpPorts } from './ports/http.js';
 import { openPeerServer } from './ports/peer-server.js';
@@ -41,12 +39,11 @@ import { callbackToPromise } from './storage/journal-trimmer.js';
  * Throws StartRefused if no other members are configured.
  */
 export function startJournalNode(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
-  return withJournalRepair(config, system, (env) => startMember(config, env));
+  return withJournalRepair(config, system, (nodeConfig) => startMember(config, system, nodeConfig));
 }
 
-async function startMember(config: Config, system: NamenodeEnv): Promise<RunningNamenode> {
+async function startMember(config: Config, system: NamenodeEnv, nodeConfig: NodeConfig): Promise<RunningNamenode> {
   const { clock, log } = system;
-  const nodeConfig = nodeConfigOf(config);
   if (nodeConfig.contacts.length === 0) {
     throw new StartRefused(`a journal node needs namenodes in its group, but ${options.peers.key} names none`);
   }
@@ -59,21 +56,14 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   const directories = await openNameDirectories(config, env, lifecycle).catch(giveUp);
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
-  const applier = new JournalNodeApplier();
   const base = {
     directories,
     history: openIntegrityHistory(directories.first, env, lifecycle),
-    applier,
-    onReset: (index: LogIndex, done: () => void) => {
-      applier.appliedIndex = index;
-      done();
-    },
     observer: nodeMetrics,
     bootstraps: false,
     bootstrap: () => {
       throw new StartRefused('a journal node cannot create a cluster');
     },
-    stateClusterId: () => '',
     isRestorePending: () => false,
     versions: { known: NEWEST_LOG_VERSION, valid: undefined },
   };
@@ -158,7 +148,7 @@ async function startMember(config: Config, system: NamenodeEnv): Promise<Running
   await mustRejoinRaftGroup(env, deps).catch(giveUp);
   if (!replicator.mustJoin) replicator.start(() => undefined);
   deps.membershipManager.start();
-  deps.rivals.run().catch(env.fatal);
+  deps.rivals.start();
   joining.start();
   log.info('journal node is ready', {
     rpc: formatAddress({ host, port: server.port }),

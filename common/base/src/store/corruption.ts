@@ -10,12 +10,14 @@ export class StoreCorruption extends RowMiss {
   readonly finding: string;
   /** Set if another namenode may be able to serve the call that needed the row. */
   canFailOver = false;
+  /** Set if the state in memory could not be reloaded, so that not even intact rows may be served. */
+  isTotal = false;
 
   constructor(finding: string) {
     super();
     this.finding = finding;
     this.message =
-      `The store of the namespace is damaged: ${finding}. Unless another namenode has an intact copy, restore a ` +
+      `The store of the namespace is damaged: ${finding}. Unless another namenode or a checkpoint has an intact copy, restore a ` +
       'backup with "rfs restore FILE"';
   }
 }

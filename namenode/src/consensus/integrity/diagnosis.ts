@@ -2,25 +2,25 @@ import type { StoreCorruption } from '@rfs/base/store';
 import { MemberCondition, type MemberIntegrityProto } from '../../generated/raft.js';
 import type { JournalCorruption } from '../journal/index.js';
 import { CRASH_LOOP_THRESHOLD, type IntegrityHistory } from './history.js';
-
-/** Why a state that must be replaced has not been replaced yet. */
-export type MemberStateRepairStatus = 'running' | 'queued' | 'no source' | 'recurred' | 'remote store';
+import type { IntegrityReaction } from './reaction.js';
 
 /** The facts from which a member's condition follows. Other members are given by their names. */
 export interface IntegritySymptoms {
   readonly name: string;
   readonly storeDamage: StoreCorruption | undefined;
   readonly journalDamage: JournalCorruption | undefined;
-  /** See `IntegrityMonitorDeps.canRejoin`. */
-  readonly canRejoin: boolean;
+  readonly isShared: boolean;
   readonly rejectedBy: IntegrityHistory['rejectedBy'];
-  readonly repair: MemberStateRepairStatus;
+  readonly repair: IntegrityReaction['repair'];
   readonly disputes: readonly string[];
   /** Defined during a recovery from a lost write. */
   readonly missingVoters: readonly string[] | undefined;
   /** The last applied entry of a member that makes no progress. */
   readonly stalledAt: number | undefined;
   readonly keepsRestarting: boolean;
+  readonly isLowOnSpace: boolean;
+  /** Why the last state transfer has failed, and on which member. */
+  readonly obstacle: { readonly name: string; readonly reason: string } | undefined;
 }
 
 export type IntegrityDiagnosis = Pick<MemberIntegrityProto, 'condition' | 'problem'>;
@@ -42,7 +42,7 @@ export function isStateSafeToCopy(diagnosis: IntegrityDiagnosis): boolean {
 /** A condition as operators see it, such as "journal damaged". */
 export function formatIntegrityCondition(condition: MemberCondition): string {
   const [name = 'unknown'] = Object.entries(MemberCondition).find(([, number]) => number === condition) ?? [];
-  return name.toLowerCase().replace('_', ' ');
+  return name.toLowerCase().replaceAll('_', ' ');
 }
 
 /** The most serious condition of a member, and all its problems. */
@@ -67,10 +67,9 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
     const cause = rejectedBy === 'majority' ? 'differs from that of the majority' : 'was rejected by an operator';
     yield [unlessRepairing(MemberCondition.DIVERGED), `The namespace of ${name} ${cause}. ${repairText(symptoms)}`];
   } else if (disputes.length > 0) {
-    const next =
-      repair === 'remote store'
-        ? 'Restart these namenodes.'
-        : 'Unless a scrub finds the cause, run "rfs haadmin -repair NAME" for the namenode that is wrong.';
+    const next = symptoms.isShared
+      ? 'Restart these namenodes.'
+      : 'Unless a scrub finds the cause, run "rfs haadmin -repair NAME" for the namenode that is wrong.';
     yield [
       MemberCondition.DISPUTED,
       `The namespace of ${name} differs from that of ${disputes.join(' and ')}, and there is no majority. No replicas are deleted. ${next}`,
@@ -78,7 +77,7 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
   } else if (stalledAt !== undefined && missingVoters === undefined) {
     yield [
       MemberCondition.STALLED,
-      `${name} makes no progress after log entry ${stalledAt}. Check its log, its disk and its connection to the other members.`,
+      `${name} makes no progress after log entry ${stalledAt}. ${obstacleText(symptoms) ?? 'Check its log, its disk and its connection to the other members.'}`,
     ];
   }
   if (missingVoters !== undefined) {
@@ -92,13 +91,10 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
     ];
   }
   if (journalDamage !== undefined) {
-    const next = symptoms.canRejoin
-      ? 'it gets a new journal by itself'
-      : 'stop it, empty its name directory except for cluster-secret, and let it join again';
     yield [
       MemberCondition.JOURNAL_DAMAGED,
-      `The journal of ${name} is damaged at byte ${journalDamage.offset} of ${journalDamage.path}. If other members are a ` +
-        `healthy quorum, ${next}. Otherwise run "rfs backup" now, because ${name} may not start again.`,
+      `The journal of ${name} is damaged at byte ${journalDamage.offset} of ${journalDamage.path}. It drops these entries ` +
+        'as soon as the stores of the namenodes no longer need them. Until then, do not restart it, and start any namenode that is down.',
     ];
   }
   if (symptoms.keepsRestarting) {
@@ -108,14 +104,23 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
       `${name} has crashed ${count} times within ${windowMs / 60_000} minutes. Check its log.`,
     ];
   }
+  if (symptoms.isLowOnSpace) {
+    yield [
+      MemberCondition.LOW_ON_SPACE,
+      `The disk of ${name} is nearly full. Add space, or delete files as a superuser.`,
+    ];
+  }
 }
 
-function repairText({ name, repair, storeDamage }: IntegritySymptoms): string {
+function obstacleText({ obstacle }: IntegritySymptoms): string | undefined {
+  return obstacle && `Its state transfer has failed on ${obstacle.name}, and will be retried: ${obstacle.reason}.`;
+}
+
+function repairText(symptoms: IntegritySymptoms): string {
+  const { name, repair, storeDamage } = symptoms;
   switch (repair) {
     case 'running':
-      return 'It is fetching an intact copy.';
-    case 'queued':
-      return 'It will fetch an intact copy.';
+      return obstacleText(symptoms) ?? 'It is fetching an intact copy.';
     case 'no source':
       return 'No running namenode has an undisputed copy, and no replicas are deleted. Start one. Otherwise see docs/guides/emergencies/damaged-member.md, whose last resort is "rfs restore FILE".';
     case 'recurred':
@@ -124,5 +129,7 @@ function repairText({ name, repair, storeDamage }: IntegritySymptoms): string {
       return storeDamage === undefined
         ? 'Restart it.'
         : 'No replicas are deleted. Restore the database and restart the namenodes, or use "rfs restore FILE".';
+    default:
+      return obstacleText(symptoms) ?? 'It will fetch an intact copy.';
   }
 }

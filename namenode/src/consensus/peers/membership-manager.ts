@@ -1,5 +1,6 @@
 import { maxOf } from '@rfs/base/collections';
-import type { Clock, Timer } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
+import { backoffDelayMs, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
@@ -52,8 +53,10 @@ export class MembershipManager {
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly isJournalNode: boolean;
-  private timer: Timer | null = null;
+  private readonly checks: PeriodicTask;
   private pauseMs = FIRST_CHECK_MS;
+  /** The checks since the last change in the group. */
+  private checkCount = 0;
   /** The last log index at the previous check. */
   private checkedAtIndex = 0;
   private unwatch = (): void => undefined;
@@ -77,22 +80,21 @@ export class MembershipManager {
     this.clock = clock;
     this.log = log;
     this.isJournalNode = isJournalNode;
+    this.checks = new PeriodicTask(
+      clock,
+      () => this.pauseMs,
+      () => this.check(),
+    );
   }
 
   start(): void {
-    this.unwatch = this.group.watch(() => {
-      this.timer?.cancel();
-      this.timer = null;
-      this.pauseMs = FIRST_CHECK_MS;
-      this.scheduleCheck();
-    });
-    this.scheduleCheck();
+    this.unwatch = this.group.watch(() => this.restartChecks());
+    this.restartChecks();
   }
 
   close(): void {
     this.unwatch();
-    this.timer?.cancel();
-    this.timer = null;
+    this.checks.stop();
   }
 
   /**
@@ -140,7 +142,9 @@ export class MembershipManager {
       return;
     }
     const stays = (peer: PeerId): boolean => replaced.every((member) => member.id !== peer);
-    const members = [...roster.members.filter((member) => stays(member.id)), { ...node, id }];
+    // A spare that has lost its journal may already have taken the place for which it was assigned.
+    const { replaces } = replaced.find(({ name }) => name === node.name) ?? node;
+    const members = [...roster.members.filter((member) => stays(member.id)), { ...node, id, replaces }];
     const voters = membership.voters.filter(stays);
     const learners = [...membership.learners.filter(stays), id];
     this.log.info('a node joins the group', {
@@ -234,14 +238,15 @@ export class MembershipManager {
   /**
    * Schedules the periodic check while this member leads a group with other members. A change in the group restarts it.
    */
-  private scheduleCheck(): void {
-    if (this.timer !== null || !this.leadsOthers()) return;
-    this.timer = this.clock.setTimer(this.pauseMs, () => {
-      this.timer = null;
-      this.pauseMs = Math.min(2 * this.pauseMs, this.isIdle() ? IDLE_CHECK_MS : CHECK_MS);
-      this.check();
-      this.scheduleCheck();
-    });
+  private restartChecks(): void {
+    this.checks.stop();
+    this.checkCount = 0;
+    this.pauseMs = FIRST_CHECK_MS;
+    if (this.leadsOthers()) this.checks.start();
+    else if (this.transferTarget !== NO_PEER) {
+      this.replicator.spaceGuard.wantsHandover = false;
+      this.transferTarget = NO_PEER;
+    }
   }
 
   private isIdle(): boolean {
@@ -271,10 +276,11 @@ export class MembershipManager {
   }
 
   private check(): void {
+    const maxMs = this.isIdle() ? IDLE_CHECK_MS : CHECK_MS;
+    this.pauseMs = backoffDelayMs({ firstMs: 2 * FIRST_CHECK_MS, maxMs }, ++this.checkCount);
     this.checkedAtIndex = this.replicator.lastIndex;
     if (!this.leadsOthers()) {
-      if (this.transferTarget !== NO_PEER) this.replicator.spaceGuard.wantsHandover = false;
-      this.transferTarget = NO_PEER;
+      this.restartChecks();
       return;
     }
     if (this.shouldStepDown()) {

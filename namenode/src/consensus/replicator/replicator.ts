@@ -40,6 +40,7 @@ import {
   bootstrapRaftLog,
   checkJournalAtStartup,
   createRaftCore,
+  hasOtherNamenodeIn,
   isJournalBlank,
   isSoleVoterIn,
   journalHasAppliedEntry,
@@ -164,6 +165,11 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.journal.sizeBytes;
   }
 
+  /** The size of the applied entries after `index`, to within one segment. */
+  appliedBytesAfter(index: number): number {
+    return this.journal.bytesBetween(index, this.appliedIndex);
+  }
+
   get firstIndex(): LogIndex {
     return this.journal.firstIndex;
   }
@@ -207,9 +213,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.core?.isRecovering ? this.core : undefined;
   }
 
-  /** See `Journal.scrub`. */
-  scrubJournal(from?: number): Generator<number, void> {
-    return this.journal.scrub(from);
+  /** The journal, for finding its damage. */
+  get journalChecks(): Pick<Journal, 'scrub' | 'damage' | 'sealDamage'> {
+    return this.journal;
   }
 
   /** See `RaftGroup.leased`. */
@@ -246,6 +252,11 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   /** True when the newest membership in the journal needs no vote of another member. */
   get isSoleVoter(): boolean {
     return isSoleVoterIn(this.journal);
+  }
+
+  /** See `hasOtherNamenodeIn`. */
+  get hasOtherNamenode(): boolean {
+    return hasOtherNamenodeIn(this.journal);
   }
 
   /** See `Journal.loss`. */
@@ -376,7 +387,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
 
   /** @inheritdoc ApplyLoopEntrySource */
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[] {
-    return this.core!.entries(from, to, maxBytes, maxCount);
+    const entries = this.core!.entries(from, to, maxBytes, maxCount);
+    if (entries.length === 0) throw this.journal.damage!.cause;
+    return entries;
   }
 
   /** @inheritdoc ApplyLoopEntrySource */
@@ -407,7 +420,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   applyBlocked(damage: StoreCorruption): void {
     if (this.isWithdrawn) this.withdraw(true);
     // A sole leader has acknowledged nothing beyond its state, so it can still serve reads. During the replay it cannot.
-    else if (this.leading) this.refuseAll(storeDamagedRefusal(damage));
+    else if (this.leading && !damage.isTotal) this.refuseAll(storeDamagedRefusal(damage));
     else this.failed(damage);
   }
 

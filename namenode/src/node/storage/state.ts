@@ -1,12 +1,13 @@
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
-import type { IntegrityHistoryStore, IntegrityMonitoredState } from '../../consensus/integrity/index.js';
+import type { IntegrityHistoryStore } from '../../consensus/integrity/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
 import type { RemoteStore, StoreLocation, VerifiedStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
-import type { RaftMember, RaftMemberDeps } from '../group.js';
+import type { RaftMember } from '../group.js';
+import type { MemberDeps, StateReplication } from '../member.js';
 import type { NameDirectories } from './directories/name-directories.js';
 
 /** Receives notifications of changes of the state. There are none before the replicator starts. */
@@ -40,14 +41,14 @@ export interface NamenodeState {
   readonly remote?: RemoteStore;
   /** What another thread needs to open the store: the directory of LMDB, or the settings of the engine. */
   readonly location: StoreLocation;
-  /** The free space inside the file of a local store. */
-  readonly reusableBytes?: () => number;
-  readonly sizes?: IntegrityMonitoredState['sizes'];
-  readonly replication: Pick<RaftMemberDeps, 'applier' | 'engine' | 'onReset'>;
+  readonly sizes?: MemberDeps['details'];
+  readonly replication: StateReplication;
   /** False while a remote store is ahead of the journal and may therefore belong to another log. */
   readonly isVerified?: () => boolean;
-  /** The log index of the oldest copy of the store in a redundant name directory; infinite without one. */
+  /** See `Checkpointer.checkpointIndex`. */
   checkpointIndex(): number;
+  /** See `Checkpointer.requiredIndex`. */
+  readonly requireCheckpoint?: (index: number) => void;
   /** Called when the journal is open. Returns the log that takes the proposals. */
   attach(member: RaftMember): ReplicatedLog;
 }

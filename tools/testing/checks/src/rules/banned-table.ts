@@ -128,6 +128,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   readonly reason: string;
 }[] = [
   { path: 'common/base/src/system/', kinds: ['clock', 'timer', 'chance'], reason: 'the real Clock and Random' },
+  { path: 'common/base/src/system/boot-id.ts', kinds: ['fs'], reason: 'the boot id in /proc' },
   { path: 'common/base/src/system/cores.ts', kinds: ['fs'], reason: 'the CPU limit of this process in /sys' },
   { path: 'common/base/src/system/memory.ts', kinds: ['process'], reason: 'frees memory with a message to nobody' },
   { path: 'common/base/src/system/local-ipc.ts', kinds: ['fs'], reason: 'the descriptor of shared memory' },
@@ -236,6 +237,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   },
   { path: 'namenode/src/store/remote/serve-engine.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'namenode/src/node/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
+  { path: 'tools/testing/src/damage/crashing-entry.fixture.ts', kinds: ['exit'], reason: 'plants a crash' },
   { path: 'features/migration/src/export/live-image.ts', kinds: ['fs'], reason: 'the temporary file of an image' },
   {
     path: 'features/migration/src/export/image-file.ts',
