@@ -3,6 +3,7 @@ import type { Random } from '@rfs/base/env';
 import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
+import { blockTokenFormatOf } from '@rfs/protocol/tokens';
 import type { DiskBalancerSettings } from '../disk-balancer/index.js';
 import type { NamenodeActorIntervals, RepairLimits } from '../reports/index.js';
 import type { ScanSettings } from '../scanner/index.js';
@@ -76,7 +77,7 @@ export function bandwidthSettings(config: Config): BandwidthLimits {
 export function accessSettings(config: Config): BlockAccessSettings {
   return {
     requiresTokens: config.get(options.blockTokens),
-    tokenFormat: config.get(options.blockTokenProtobuf) ? 'protobuf' : 'legacy',
+    tokenFormat: blockTokenFormatOf(config),
     encrypts: config.get(options.encryptDataTransfer),
     qops: (config.get(options.dataTransferProtection) ?? []).map((level) => QOP_OF_PROTECTION[level]),
     aesKeyBytes: Number(config.get(options.dataCipherBits)) / 8,

@@ -32,7 +32,7 @@ import { ActiveNamenodeTracker } from './active-namenode.js';
 import type { BadBlock } from './bad-block-queue.js';
 import { DamagedReplicas } from './damaged-replicas.js';
 import type { ReplicaPredicate } from './full-report.js';
-import { type DatanodeIdentity, datanodeId, registrationOf } from './identity.js';
+import { type DatanodeIdentity, registrationOf } from './identity.js';
 import { ReplicaNameserviceTracker } from './replica-owners.js';
 import type { ReplicaFinder } from './report-scope.js';
 
@@ -407,10 +407,10 @@ export class BlockPoolService implements Omit<ReplicaChangeListener, 'volumeFail
   }
 
   /** The entry for a report of bad blocks; undefined if the replica is no longer damaged. */
-  locateBadBlock(block: BadBlock): LocatedBlockProto | undefined {
+  locateBadBlock(block: BadBlock, { datanodeID }: DatanodeRegistrationProto): LocatedBlockProto | undefined {
     if (typeof block !== 'number') return block;
     const view = this.damaged.find(block);
-    const holder = { id: datanodeId(this.options.address()), location: '/default-rack' };
+    const holder = { id: datanodeID, location: '/default-rack' };
     return view && badBlock({ ...view, poolId: this.poolId }, holder, [view.volume.storageId]);
   }
 

@@ -6,6 +6,7 @@ import type {
   DatanodeCommandProto,
   HeartbeatRequestProto,
   LocatedBlockProto,
+  RegisterDatanodeRequestProto,
   RfsReplicaChecksProto,
 } from '@rfs/protocol/messages';
 import {
@@ -28,6 +29,9 @@ export class FakeNamenode implements RpcCaller {
   incarnationId = 0;
   reachable = true;
   namespaceId = 7;
+  version = '3.4.1';
+  /** The address from which it sees the datanode connect. */
+  peerAddress = '127.0.0.1';
   /** These commands are sent with the next response to a heartbeat. */
   commands: DatanodeCommandProto[] = [];
   /** These blocks are sent with the next response to a heartbeat. */
@@ -81,7 +85,7 @@ export class FakeNamenode implements RpcCaller {
             unused: 0,
             blockPoolID: 'BP-1',
             storageInfo: { layoutVersion: -67 >>> 0, namespceID: this.namespaceId, clusterID: 'CID-1', cTime: 0 },
-            softwareVersion: '3.4.1',
+            softwareVersion: this.version,
             capabilities: 1,
             rfsDigests: this.comparesDigests,
             rfsAcceptsUnverified: this.acceptsUnverified,
@@ -89,8 +93,12 @@ export class FakeNamenode implements RpcCaller {
             rfsNameservice: this.nameservice,
           },
         };
-      case 'registerDatanode':
-        return request;
+      case 'registerDatanode': {
+        const { registration } = request as RegisterDatanodeRequestProto;
+        return {
+          registration: { ...registration, datanodeID: { ...registration.datanodeID, ipAddr: this.peerAddress } },
+        };
+      }
       case 'sendHeartbeat': {
         const heartbeat = request as HeartbeatRequestProto;
         this.heartbeats.push(heartbeat);
@@ -109,7 +117,7 @@ export class FakeNamenode implements RpcCaller {
           rfsNameservice: this.nameservice,
           rfsNamenodes: ['nn0:8020'],
           haStatus: { state: this.state, txid: this.txid },
-          fullBlockReportLeaseId: heartbeat.requestFullBlockReportLease ? this.lease++ : 0n,
+          fullBlockReportLeaseId: heartbeat.requestFullBlockReportLease && this.version !== '2.7.3' ? this.lease++ : 0n,
         };
       }
       case 'blockReport':

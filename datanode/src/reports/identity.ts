@@ -20,7 +20,7 @@ export interface DatanodeIdentity {
   readonly ipcPort: number;
 }
 
-export function datanodeId(address: DatanodeIdentity): DatanodeIDProto {
+function datanodeId(address: DatanodeIdentity): DatanodeIDProto {
   return {
     ipAddr: address.ipAddress,
     hostName: address.hostName,

@@ -78,6 +78,8 @@ export class NamenodeActor implements BlockPoolActor {
   private heartbeatAtMs: number | undefined;
   private reportAtMs: number | undefined;
   private leaseId = 0n;
+  /** False for a namenode of Hadoop 2.7, which grants no leases for full reports. */
+  private needsLease = true;
   /**
    * The cache version last reported to the namenode. Undefined while the namenode may have a previous process's report.
    */
@@ -260,7 +262,7 @@ export class NamenodeActor implements BlockPoolActor {
     if (nowMs >= this.changesDueMs) await this.incremental();
     // After a full report, a new leader deletes excess replicas. It must know the damaged ones by then.
     if (hasMoreBad) return 0;
-    if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) await this.full(isUnverified);
+    if ((this.leaseId !== 0n || !this.needsLease) && nowMs >= this.fullReportDueMs) await this.full(isUnverified);
     if (this.service.owners.takeRepeat())
       await reportUnownedReplicas(this.service.store!, this.service.owners, this.pause);
     this.planRecheck();
@@ -307,10 +309,13 @@ export class NamenodeActor implements BlockPoolActor {
       return;
     }
     const registration = await this.service.accept(this, info);
+    this.needsLease = !info.softwareVersion.startsWith('2.7.');
     this.comparesDigests = info.rfsDigests === true;
     this.bucketRangeBits = info.rfsBucketRangeBits;
-    this.service.registered((await callNamenode(this.caller, 'registerDatanode', { registration })).registration);
-    this.registration = registration;
+    const { registration: accepted } = await callNamenode(this.caller, 'registerDatanode', { registration });
+    this.service.registered(accepted);
+    // A namenode knows a datanode by the address of its connection, and Apache's expects that address in every call.
+    this.registration = { ...registration, datanodeID: accepted.datanodeID };
     this.registered = true;
     // Apache's namenode keeps the cached blocks of a datanode that registers again, until the next report (CacheManager).
     this.cacheVersion = undefined;
@@ -466,7 +471,7 @@ export class NamenodeActor implements BlockPoolActor {
   private async reportBad(): Promise<boolean> {
     const taken = this.badBlocks.take();
     const hasMore = !this.badBlocks.isEmpty;
-    const blocks = taken.flatMap((block) => this.service.locateBadBlock(block) ?? []);
+    const blocks = taken.flatMap((block) => this.service.locateBadBlock(block, this.registration!) ?? []);
     try {
       await callNamenode(this.caller, 'reportBadBlocks', { blocks });
     } catch (error) {

@@ -43,6 +43,20 @@ test('registers, requests a lease with the first heartbeat, and uses it to repor
   await fixture.end();
 });
 
+test('Hadoop 2.7 gets a full report without a lease, from the address that it has registered', async () => {
+  const fixture = new ReportingFixture([5]).start();
+  const [namenode] = fixture.namenodes as [FakeNamenode];
+  await namenode.until(() => namenode.reports.length === 1);
+  await fixture.reportFinished();
+  Object.assign(namenode, { version: '2.7.3', peerAddress: '10.0.0.7' });
+  namenode.commands = [{ cmdType: CommandType.RegisterCommand }];
+  fixture.clock.advance(3000);
+  await namenode.until(() => namenode.reports.length === 2);
+  const { context, registration } = namenode.reports[1]!;
+  assert.deepEqual([context?.leaseId, registration.datanodeID.ipAddr], [0n, '10.0.0.7']);
+  await fixture.end();
+});
+
 test('an empty cache is reported once after a registration, so that the namenode forgets that of the last process', async () => {
   const fixture = new ReportingFixture();
   fixture.cacheCapacityBytes = 4096;

@@ -17,7 +17,7 @@ export const TEST_BLOCK_KEYS: ExportedBlockKeysProto = {
 
 export function testAccessSettings({ keys: _, ...settings }: TestSecuritySettings): BlockAccessSettings {
   const open = { requiresTokens: false, encrypts: false, qops: [], aesKeyBytes: 16, allowsOldCiphers: true };
-  return { ...open, tokenFormat: 'legacy', ...settings };
+  return { ...open, tokenFormat: { encoding: 'legacy' }, ...settings };
 }
 
 /** The access control of a registered datanode. By default it allows everything. */

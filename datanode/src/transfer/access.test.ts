@@ -39,7 +39,7 @@ const CREATE = Stage.PIPELINE_SETUP_CREATE;
 const ALL_MODES = Object.values(Mode);
 const DATA = testData(700_000);
 const block = blockToProto(testBlock(1, 1001, DATA.length));
-const keys = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', systemClock);
+const keys = new BlockKeys(TEST_BLOCK_KEYS, { encoding: 'legacy' }, systemClock);
 const client = testClientContext();
 const nodes: TransferTestDatanode[] = [];
 
@@ -112,7 +112,11 @@ test('every operation is refused unless its token is authentic, valid, and for t
   await writeTestBlock(client, [node], 1, DATA);
   node.service.access.addKeys(TEST_BLOCK_KEYS);
   const keysWith = (key: object) =>
-    new BlockKeys({ ...TEST_BLOCK_KEYS, currentKey: { ...TEST_BLOCK_KEYS.currentKey, ...key } }, 'legacy', systemClock);
+    new BlockKeys(
+      { ...TEST_BLOCK_KEYS, currentKey: { ...TEST_BLOCK_KEYS.currentKey, ...key } },
+      { encoding: 'legacy' },
+      systemClock,
+    );
   const good = keys.issue('alice', block, ALL_MODES);
   const other = keys.issue('alice', { ...block, blockId: 2 }, ALL_MODES);
   const refused: [string, TokenProto | undefined][] = [
@@ -123,7 +127,10 @@ test('every operation is refused unless its token is authentic, valid, and for t
     ['invalid', { ...good, identifier: good.identifier.subarray(0, 12) }],
     ['invalid', keysWith({ keyBytes: Buffer.from('another cluster') }).issue('alice', block, ALL_MODES)],
     ['unknown_key', keysWith({ keyId: 8 }).issue('alice', block, ALL_MODES)],
-    ['expired', new BlockKeys(TEST_BLOCK_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, ALL_MODES)],
+    [
+      'expired',
+      new BlockKeys(TEST_BLOCK_KEYS, { encoding: 'legacy' }, { nowMs: () => 1e12 }).issue('alice', block, ALL_MODES),
+    ],
     ['not_allowed', other],
     ['not_allowed', keys.issue('alice', { ...block, poolId: 'BP-2' }, ALL_MODES)],
   ];
@@ -135,7 +142,7 @@ test('every operation is refused unless its token is authentic, valid, and for t
   }
   for (const format of ['legacy', 'protobuf'] as const) {
     for (const mode of ALL_MODES) {
-      const token = new BlockKeys(TEST_BLOCK_KEYS, format, systemClock).issue('alice', block, [mode]);
+      const token = new BlockKeys(TEST_BLOCK_KEYS, { encoding: format }, systemClock).issue('alice', block, [mode]);
       // The replica exists, so a write that is allowed would end without a response.
       for (const [needed, send] of operations(node, token).filter(([one]) => one !== Mode.WRITE || one !== mode)) {
         const status = await statusOf(await connect(node), send);
@@ -147,7 +154,7 @@ test('every operation is refused unless its token is authentic, valid, and for t
 
 for (const format of ['legacy', 'protobuf'] as const) {
   const granting = (operation: BlockOperation, maxBytes: number, generationStamp = 1001) =>
-    new BlockKeys(TEST_BLOCK_KEYS, format, systemClock).issue('alice', block, {
+    new BlockKeys(TEST_BLOCK_KEYS, { encoding: format }, systemClock).issue('alice', block, {
       operations: [operation],
       generationStamp,
       maxBytes,
@@ -207,7 +214,11 @@ test('the revocation of a user or of their proxy user ends the block tokens that
   );
   const causeFor = (user: string, realUser: string | undefined, issuedMs: number) => {
     const grant = { operations: ['read'] as const, generationStamp: 1001, maxBytes: 1, realUser };
-    const token = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', { nowMs: () => issuedMs }).issue(user, block, grant);
+    const token = new BlockKeys(TEST_BLOCK_KEYS, { encoding: 'legacy' }, { nowMs: () => issuedMs }).issue(
+      user,
+      block,
+      grant,
+    );
     return access.check(token, requiredAccessForRead({ block }, 1), 'test')?.cause;
   };
   assert.deepEqual([causeFor('eve', undefined, 1000), causeFor('ann', 'eve', 1000)], ['revoked', 'revoked']);
@@ -338,7 +349,9 @@ test('an invalid SASL login is refused with its cause, and a login alone gives a
   const general = await start({ keys: TEST_BLOCK_KEYS, qops: ['auth-conf'], allowsOldCiphers: false });
   const token = keys.issue('alice', block, [Mode.READ]);
   const login = { ...digestCredentials(token), qops: QOPS };
-  const expired = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', { nowMs: () => 1e12 }).issue('alice', block, [Mode.READ]);
+  const expired = new BlockKeys(TEST_BLOCK_KEYS, { encoding: 'legacy' }, { nowMs: () => 1e12 }).issue('alice', block, [
+    Mode.READ,
+  ]);
   await assert.rejects(logIn(general, { ...login, password: 'guessed' }), /Mismatched response/);
   await assert.rejects(logIn(general, { ...login, ...digestCredentials(expired) }), { needs: 'token' });
   await assert.rejects(logIn(general, { ...login, qops: ['auth'] }), /No common protection layer/);
@@ -360,7 +373,7 @@ test('an invalid SASL login is refused with its cause, and a login alone gives a
 for (const format of ['legacy', 'protobuf'] as const) {
   test(`a client gets the protection that its ${format} token names, and no weaker one`, async () => {
     const tokenWith = (qop?: Qop) =>
-      new BlockKeys(TEST_BLOCK_KEYS, format, systemClock).issue('alice', block, ALL_MODES, qop);
+      new BlockKeys(TEST_BLOCK_KEYS, { encoding: format }, systemClock).issue('alice', block, ALL_MODES, qop);
     const asking = (token: TokenProto, qop: Qop): DataTransferLogin => ({
       ...digestCredentials(token),
       qops: [qop],

@@ -282,6 +282,12 @@ export class BlockManager {
     return this.parts.locator.of(block, reader, purpose);
   }
 
+  /** The present generation stamp of a block; undefined if it is not in the map. */
+  stampOf(block: BlockId): GenerationStamp | undefined {
+    const slot = this.parts.map.slotOf(block);
+    return slot < 0 ? undefined : this.parts.map.stampOf(slot);
+  }
+
   /**
    * True when enough finalized replicas with exactly this stamp and length are known. Used by complete() and
    * addBlock(). A block group needs as many different internal blocks as a reader does.

@@ -1,4 +1,6 @@
 import type { Clock } from '@rfs/base/env';
+import type { Failure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
 import type {
   BlockKeyProto,
   DataEncryptionKeyProto,
@@ -7,7 +9,13 @@ import type {
   TokenProto,
 } from '@rfs/protocol/messages';
 import type { Identity } from '@rfs/protocol/service';
-import { BlockKeys, type BlockOperation, type BlockTokenFormat, EMPTY_TOKEN } from '@rfs/protocol/tokens';
+import {
+  BlockKeys,
+  type BlockOperation,
+  type BlockTokenFormat,
+  EMPTY_TOKEN,
+  findBlockTokenIncompatibility,
+} from '@rfs/protocol/tokens';
 
 /** The settings for block tokens. They must be the same on all namenodes. */
 export interface BlockTokenSettings {
@@ -68,6 +76,12 @@ export class BlockTokenIssuer {
     const { keys } = this.roll(this.settings);
     return (block, maxBytes) =>
       keys.issue(user, block, { operations, generationStamp: block.generationStamp, maxBytes, realUser }, qop);
+  }
+
+  /** Refuses a datanode of a Hadoop version that would accept no token, so that its replicas do not count as readable. */
+  checkDatanodeVersion(version: string): Failure | undefined {
+    const reason = this.settings && findBlockTokenIncompatibility(this.settings.format, version);
+    return reason === undefined ? undefined : failure('IOException', reason);
   }
 
   /** A key for the handshake with datanodes; undefined without dfs.encrypt.data.transfer. */

@@ -1,5 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
+import { StorageTypeProto } from '@rfs/protocol/messages';
 import type { CallContext, ReplySink } from '@rfs/protocol/service';
 import {
   type Caller,
@@ -29,9 +30,15 @@ type Found = ReturnType<typeof getContentSummary>;
 
 const NOTHING = { lengthBytes: 0, fileCount: 0, directoryCount: 0, spaceBytes: 0, truncatedSpaceBytes: 0 };
 
+/**
+ * A client that does not know a storage type rejects the response, or takes the type for DISK. So the types that came after
+ * Hadoop 2.7 are listed only where they are in use.
+ */
 function typesMessage({ types }: ContentSummary) {
   if (types.length === 0) return undefined;
-  const infos = types.map(({ type, quotaBytes, usedBytes }) => ({ type, quota: quotaBytes, consumed: usedBytes }));
+  const infos = types
+    .filter(({ type, quotaBytes, usedBytes }) => type < StorageTypeProto.PROVIDED || quotaBytes >= 0 || usedBytes > 0)
+    .map(({ type, quotaBytes, usedBytes }) => ({ type, quota: quotaBytes, consumed: usedBytes }));
   return { typeQuotaInfo: infos };
 }
 

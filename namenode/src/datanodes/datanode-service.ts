@@ -177,7 +177,9 @@ export class DatanodeService {
     if (invalid !== undefined) return invalid;
     const refused = this.hosts.check(address, described.xferPort, registrationText(described, registration));
     if (refused !== undefined) return refused;
-    const datanode = this.blocks.datanodeHandler.register(described, this.clock.monotonicMs());
+    const datanode =
+      this.blockTokens.checkDatanodeVersion(described.softwareVersion) ??
+      this.blocks.datanodeHandler.register(described, this.clock.monotonicMs());
     if (isFailure(datanode)) return this.refuse(datanode, registration, address);
     this.hosts.registered(datanode);
     return {

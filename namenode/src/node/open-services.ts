@@ -7,6 +7,7 @@ import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { eventLoopBusyMs } from '@rfs/base/metrics';
 import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { blockTokenFormatOf } from '@rfs/protocol/tokens';
 import {
   datanodeAccessList,
   datanodeOnlyPolicy,
@@ -236,7 +237,7 @@ function blockTokenSettings(config: Config, secret: ClusterSecret): BlockTokenSe
     deriveKey: (id) => secret.deriveKey('block token', id),
     keyIntervalMs: config.get(options.blockKeyIntervalMs),
     lifetimeMs: config.get(options.blockTokenLifetimeMs),
-    format: config.get(options.blockTokenProtobuf) ? 'protobuf' : 'legacy',
+    format: blockTokenFormatOf(config),
     encryption: config.get(options.encryptDataTransfer) ? { algorithm } : undefined,
   };
 }

@@ -18,7 +18,13 @@ import {
   ReconnectingRpcClient,
   RpcClientIdentity,
 } from '@rfs/protocol/rpc';
-import { type BlockAccessRequest, BlockKeys, EMPTY_TOKEN } from '@rfs/protocol/tokens';
+import {
+  type BlockAccessRequest,
+  BlockKeys,
+  type BlockTokenFormat,
+  blockTokenFormatOf,
+  EMPTY_TOKEN,
+} from '@rfs/protocol/tokens';
 import { DfsClient } from '../dfs/index.js';
 import { NamenodeGroup, namenodesOf } from '../namenodes/index.js';
 import { DatanodeDialer } from '../network/index.js';
@@ -42,6 +48,7 @@ export class NamenodeConnector {
   readonly clock: Clock;
   readonly random: Random;
   private readonly dialer: DatanodeDialer;
+  private readonly tokenFormat: BlockTokenFormat;
   private keys: { readonly value: BlockKeys | undefined; readonly untilMs: number } | undefined;
   private readonly servers: readonly ReconnectingRpcClient[];
   private current = 0;
@@ -60,6 +67,7 @@ export class NamenodeConnector {
     this.namenodes = new NamenodeGroup({ ...login, addresses, name: authority, settings, random });
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
     this.dialer = new DatanodeDialer(settings, clock, fetchKey);
+    this.tokenFormat = blockTokenFormatOf(config);
     this.clock = clock;
     this.random = random.fork('connector');
     const caller = { user, credentials, identity, clock, ...timing };
@@ -139,7 +147,7 @@ export class NamenodeConnector {
     if (this.keys === undefined || nowMs >= this.keys.untilMs) {
       const { keys } = await this.request('getBlockKeys', {});
       this.keys = keys?.isBlockTokenEnabled
-        ? { value: new BlockKeys(keys, 'legacy', this.clock), untilMs: nowMs + keys.keyUpdateInterval / 4 }
+        ? { value: new BlockKeys(keys, this.tokenFormat, this.clock), untilMs: nowMs + keys.keyUpdateInterval / 4 }
         : { value: undefined, untilMs: Number.POSITIVE_INFINITY };
     }
     return this.keys.value?.issue('balancer', block, [AccessModeProto.REPLACE, AccessModeProto.COPY]) ?? EMPTY_TOKEN;

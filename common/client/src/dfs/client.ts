@@ -368,7 +368,13 @@ export class DfsClient {
   }
 
   async getQuotaUsage(path: string): Promise<QuotaUsage> {
-    return quotaUsageFromProto((await this.namenodes.call('getQuotaUsage', { path })).usage);
+    try {
+      return quotaUsageFromProto((await this.namenodes.call('getQuotaUsage', { path })).usage);
+    } catch (error) {
+      // Hadoop 2.7 lacks this call.
+      if (!(error instanceof FailureError) || error.failure.code !== 'RpcNoSuchMethodException') throw error;
+      return this.getContentSummary(path);
+    }
   }
 
   async fsStats(): Promise<FsStats> {

@@ -2,6 +2,7 @@ import {
   type HdfsFileStatusProto,
   HdfsFileStatusProto_FileType,
   HdfsFileStatusProto_Flags,
+  statusFlagsOf,
 } from '@rfs/protocol/messages';
 
 /** The status of a file, directory or link in any file system. */
@@ -36,7 +37,7 @@ const decoder = new TextDecoder('utf-8', { ignoreBOM: true });
 
 /** The status in a namenode's response. `path` is the full path that was requested or listed. */
 export function statusFromProto(proto: HdfsFileStatusProto, path: string): FileStatus {
-  const flags = proto.flags ?? 0;
+  const flags = statusFlagsOf(proto);
   return {
     kind: kindOf(proto),
     path,

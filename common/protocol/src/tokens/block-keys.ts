@@ -16,9 +16,9 @@ import {
   findGrantViolation,
   type RequestedBlockUse,
 } from './block-grant.js';
+import type { BlockTokenFormat } from './block-token-format.js';
 import {
   accessModeName,
-  type BlockTokenFormat,
   type BlockTokenIdentifier,
   decodeBlockTokenIdentifier,
   encodeBlockTokenIdentifier,
@@ -73,7 +73,7 @@ export class BlockKeys {
   private readonly keys = new Map<number, BlockKeyProto>();
   private latest: ExportedBlockKeysProto;
 
-  /** @param format of the tokens that are made here. Both are accepted. */
+  /** @param format of the tokens that are made here. All are accepted. */
   constructor(exported: ExportedBlockKeysProto, format: BlockTokenFormat, clock: Pick<Clock, 'nowMs'>) {
     this.clock = clock;
     this.format = format;

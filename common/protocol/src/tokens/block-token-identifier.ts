@@ -3,6 +3,7 @@ import { idFromHalves, idHigh, idLow } from '@rfs/base/ids';
 import { AccessModeProto, BlockTokenSecretProto, StorageTypeProto } from '../messages/index.js';
 import { parseQop, type Qop } from '../sasl/index.js';
 import { type BlockGrant, decodeBlockGrant, encodeBlockGrant } from './block-grant.js';
+import type { BlockTokenFormat } from './block-token-format.js';
 import {
   readLengthPrefixed,
   readVariableLong,
@@ -31,28 +32,31 @@ export interface BlockTokenIdentifier {
   readonly grant?: BlockGrant | undefined;
 }
 
-/** Hadoop's Writable, which all versions read, or BlockTokenSecretProto, which Hadoop 3 reads. */
-export type BlockTokenFormat = 'legacy' | 'protobuf';
-
 type Names<Value> = Readonly<Record<string, Value>>;
 
 /** The name of an access mode in HDFS. */
 export const accessModeName = (mode: AccessModeProto): string => nameOf(AccessModeProto, mode);
 
-export function encodeBlockTokenIdentifier(id: BlockTokenIdentifier, format: BlockTokenFormat): Uint8Array {
+/** Writes the fields that the format has, byte for byte as Hadoop does. */
+export function encodeBlockTokenIdentifier(
+  id: BlockTokenIdentifier,
+  { encoding, fields = 'all' }: BlockTokenFormat,
+): Uint8Array {
+  const modes = [...id.modes].sort((a, b) => a - b);
+  const grant = fields === 'all' ? id.grant : undefined;
   const writer = new ByteWriter(128);
-  if (format === 'protobuf') {
+  if (encoding === 'protobuf') {
     BlockTokenSecretProto.encode(writer, {
       expiryDate: id.expiryMs,
       keyId: id.keyId >>> 0,
       userId: id.user,
       blockPoolId: id.poolId,
       blockId: id.blockId,
-      modes: [...id.modes],
+      modes,
       storageTypes: [...id.storageTypes],
       storageIds: [...id.storageIds],
       handshakeSecret: id.qop && Buffer.from(id.qop),
-      rfsGrant: id.grant && encodeBlockGrant(id.grant),
+      rfsGrant: grant && encodeBlockGrant(grant),
     });
     return writer.written();
   }
@@ -61,12 +65,13 @@ export function encodeBlockTokenIdentifier(id: BlockTokenIdentifier, format: Blo
   writeString(writer, id.user);
   writeString(writer, id.poolId);
   writeBlockId(writer, id.blockId);
-  writeEnums(writer, AccessModeProto, id.modes);
+  writeEnums(writer, AccessModeProto, modes);
+  if (fields === 'hadoop-2') return writer.written();
   writeEnums(writer, StorageTypeProto, id.storageTypes);
   writeVariableLong(writer, id.storageIds.length);
   for (const storageId of id.storageIds) writeString(writer, storageId);
-  if (id.qop !== undefined || id.grant !== undefined) writeHadoopText(writer, id.qop ?? '');
-  if (id.grant !== undefined) writeLengthPrefixed(writer, encodeBlockGrant(id.grant));
+  if (id.qop !== undefined || grant !== undefined) writeHadoopText(writer, id.qop ?? '');
+  if (grant !== undefined) writeLengthPrefixed(writer, encodeBlockGrant(grant));
   return writer.written();
 }
 

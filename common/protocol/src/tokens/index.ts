@@ -3,7 +3,7 @@ export type { TokenAuthority, TokenOwner, TokenRevocations, ValidToken } from '.
 export { ACCESS_MODE_BY_OPERATION, type BlockGrant, type BlockOperation } from './block-grant.js';
 export { type BlockAccessRequest, BlockKeys, BlockTokenRefusal, blockTokenGrantOf, EMPTY_TOKEN } from './block-keys.js';
 export { blockTokenLogin } from './block-login.js';
-export type { BlockTokenFormat } from './block-token-identifier.js';
+export { type BlockTokenFormat, blockTokenFormatOf, findBlockTokenIncompatibility } from './block-token-format.js';
 export {
   DELEGATION_TOKEN_KIND,
   type DelegationTokenIdentifier,

@@ -163,7 +163,7 @@ test('a replica that the client cannot read by itself is refused for this one re
 
 test('with block tokens, files are passed only for a token that allows reading the block', async (t) => {
   const { sent, connect } = await start(t, { keys: TEST_BLOCK_KEYS, encrypts: true });
-  const keys = new BlockKeys(TEST_BLOCK_KEYS, 'legacy', systemClock);
+  const keys = new BlockKeys(TEST_BLOCK_KEYS, { encoding: 'legacy' }, systemClock);
   const connection = await connect();
   const own = blockToProto(BLOCK);
   const { READ, WRITE } = messages.AccessModeProto;

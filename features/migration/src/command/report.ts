@@ -42,6 +42,9 @@ export function formatCheckReport(report: MigrationCheckReport): string {
     ['Kept unchanged', ...indented(contentLines(image))],
     ['The migration needs about', ...indented(needLines(report))],
     ...(Object.keys(TITLES) as FindingDisposition[]).map((fate) => findingLines(report, fate)),
+    report.warnings.length === 0
+      ? []
+      : ['Warnings', ...indented(report.warnings.map(escapeControlChars).flatMap(wrapped))],
     rollbackLines(report),
     verdictLines(report),
   ];

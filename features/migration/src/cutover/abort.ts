@@ -11,7 +11,7 @@ import {
   nameDirectoriesOf,
   removeDurably,
 } from '@rfs/namenode/node';
-import { isJournalFenced, openApacheStorage, unfenceDirectories } from '../apache/storage/index.js';
+import { isJournalFenced, openApacheStorage, unfenceApache } from '../apache/storage/index.js';
 import {
   type CutoverEnv,
   checkIsImportingNamenode,
@@ -29,7 +29,7 @@ import { exportToApache } from './rollback.js';
  * What `abortCutover` has done. After each, Apache can start.
  * - `not-begun`: there was nothing to undo.
  * - `undone`: Apache's images and edits are as they were.
- * - `exported`: Apache has a new image and an empty journal, so its other namenodes need `-bootstrapStandby`.
+ * - `exported`: Apache has a new image, so its other namenodes need `-bootstrapStandby`.
  */
 export type AbortCutoverResult = 'not-begun' | 'undone' | 'exported';
 
@@ -58,13 +58,13 @@ export async function abortCutover(config: Config, system: OfflineCommandEnv): P
       }
       checkStillImportingNamenode(config);
       if (storage.version.isFenced && (await isJournalFenced(storage, env))) return undefined;
-      await unfenceDirectories(storage);
+      if (storage.version.isFenced) await unfenceApache(config, env);
       await removeState(config, env, lifecycle, CUTOVER_MARKER);
       return 'undone';
     },
   );
   if (aborted !== undefined) return aborted;
-  // Only a format unfences journal nodes, and it removes their edits. So Apache needs an image that has them all.
+  // Unfencing discards the edits that journal nodes received while they were being fenced. So Apache needs an image that has them all.
   await runCutover(config, system, ignore);
   await exportToApache(config, system, { force: false }, ({ obstacles }) => {
     for (const { text } of obstacles) system.log.warn(text);

@@ -23,6 +23,7 @@ import {
   scanImageForFindings,
 } from '../import/index.js';
 import { type CutoverEnv, checkIsImportingNamenode, checkNotMigrated, withNamenodeLogin } from './adopt.js';
+import { checkHadoopVersions } from './hadoop-versions.js';
 import { PreparedStore } from './prepared-store.js';
 
 /** The resources that a migration needs, estimated from the image. */
@@ -63,6 +64,8 @@ export interface MigrationCheckResult {
   readonly findings: readonly FindingOccurrences[];
   /** The errors with which the import, the cutover or the export would end, apart from the findings. */
   readonly refusals: readonly string[];
+  /** Risks that do not block the migration. */
+  readonly warnings: readonly string[];
   /** Undefined if the dry run did not finish. The last refusal gives the reason. */
   readonly dryRun: DryRunResult | undefined;
 }
@@ -91,7 +94,8 @@ export function checkMigration(
     const storage = await openApacheStorage(config);
     const findings = new FindingCollector();
     const image = await checkImage(storage, findings);
-    const refusals = new Set<string>();
+    const versions = await checkHadoopVersions(storage, env);
+    const refusals = new Set(versions.refusals);
     const attempt: Attempt = async (step) => {
       try {
         return await step();
@@ -116,7 +120,7 @@ export function checkMigration(
         store.remove();
       }
     });
-    return { image, findings: findings.list(), refusals: [...refusals], dryRun };
+    return { image, findings: findings.list(), refusals: [...refusals], warnings: versions.warnings, dryRun };
   });
 }
 

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MAX_LONG } from '@rfs/base/bytes';
+import { StorageTypeProto } from '@rfs/protocol/messages';
 import { TestNamenodeGroup } from '../../node/group.fixture.js';
 
 test('a repeated setQuota call gets its first response after owners have lost the right to set quotas', () => {
@@ -15,4 +17,16 @@ test('a repeated setQuota call gets its first response after owners have lost th
   assert.equal(setQuota(5, 3).refusal, undefined);
   assert.equal(setQuota(6, 3).refusal?.code, 'AccessControlException');
   assert.equal(setQuota(7, -2).refusal?.code, 'AccessControlException', 'the caller is checked before the numbers');
+});
+
+test('a summary names a storage type that old clients lack only where it is in use', () => {
+  const { SSD, DISK, ARCHIVE, NVDIMM } = StorageTypeProto;
+  const leader = new TestNamenodeGroup().node(1);
+  const typesWithQuotaOn = (storageType: StorageTypeProto) => {
+    leader.call('setQuota', { path: '/', namespaceQuota: MAX_LONG, storagespaceQuota: 1, storageType });
+    const infos = leader.call('getQuotaUsage', { path: '/' }).response?.usage.typeQuotaInfos;
+    return infos?.typeQuotaInfo.map(({ type }) => type);
+  };
+  assert.deepEqual(typesWithQuotaOn(DISK), [SSD, DISK, ARCHIVE]);
+  assert.deepEqual(typesWithQuotaOn(NVDIMM), [SSD, DISK, ARCHIVE, NVDIMM]);
 });

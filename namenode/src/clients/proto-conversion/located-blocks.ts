@@ -169,9 +169,11 @@ function locate(
   }
   // A reader queries the datanodes for the length of a block that is being written.
   const maxBytes = isComplete ? placed.lengthBytes : Math.max(placed.lengthBytes, blockSizeBytes);
+  // A snapshot keeps the stamp from before an append, but Apache's datanodes find checksums only by the replica's stamp.
+  const stamp = (isComplete && !locations?.corrupt && source.blocks.stampOf(placed.id)) || placed.stamp;
   const located = locatedBlock(
     source,
-    { ...placed, maxBytes },
+    { ...placed, stamp, maxBytes },
     placed.offsetBytes,
     storages,
     isRepair ? !source.blocks.evidence.isIntact(placed.id) : (locations?.corrupt ?? false),

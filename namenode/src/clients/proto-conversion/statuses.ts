@@ -1,7 +1,7 @@
 import { ROOT_INODE_ID } from '@rfs/base/ids';
 import { ecPolicyToProto } from '@rfs/protocol/erasure-coding';
 import type { DirectoryListingProto, HdfsFileStatusProto, LocatedBlocksProto } from '@rfs/protocol/messages';
-import { HdfsFileStatusProto_Flags as StatusFlag } from '@rfs/protocol/messages';
+import { permissionWithFlags, HdfsFileStatusProto_Flags as StatusFlag } from '@rfs/protocol/messages';
 import { type FileStatus, InodeFlag, InodeKind, type Listing } from '../../namespace/index.js';
 
 const NO_BYTES = new Uint8Array(0);
@@ -16,7 +16,7 @@ function flagsOf({ id, flags, ecPolicy }: FileStatus): number {
 
 /** A status without any flags, as in listings of snapshots. */
 export function toPlainFileStatusProto(status: FileStatus): HdfsFileStatusProto {
-  return { ...toFileStatusProto(status), flags: 0 };
+  return { ...toFileStatusProto(status), permission: { perm: status.mode }, flags: 0 };
 }
 
 /** A page of a directory without locations, as a message for clients. */
@@ -26,11 +26,12 @@ export function toDirectoryListingProto({ entries, remaining }: Listing): Direct
 
 /** The status of an inode as a message for clients. `locations` is only given when the client requested locations. */
 export function toFileStatusProto(status: FileStatus, locations?: LocatedBlocksProto): HdfsFileStatusProto {
+  const flags = flagsOf(status);
   return {
     fileType: status.kind,
     path: status.name === '' ? NO_BYTES : Buffer.from(status.name, 'utf8'),
     length: status.lengthBytes,
-    permission: { perm: status.mode },
+    permission: { perm: permissionWithFlags(status.mode, flags) },
     owner: status.owner,
     group: status.group,
     modification_time: status.mtimeMs,
@@ -44,7 +45,7 @@ export function toFileStatusProto(status: FileStatus, locations?: LocatedBlocksP
     fileEncryptionInfo: status.encryption,
     storagePolicy: status.storagePolicy,
     ecPolicy: status.ecPolicy && ecPolicyToProto(status.ecPolicy),
-    flags: flagsOf(status),
+    flags,
     namespace: undefined,
   };
 }

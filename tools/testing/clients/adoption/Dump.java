@@ -14,6 +14,7 @@ import org.apache.hadoop.ipc.RemoteException;
  * Prints all that a superuser can see of the default file system, also in snapshots, in a stable order. Each line is
  * "KIND PATH FACTS". A question that fails gives "KIND PATH ERROR class". What a restart of Apache's namenode changes is
  * left out, except for the kinds "usage" and "modified". With the argument "old", it asks nothing that only Hadoop 3 or 3.4 knows.
+ * With "closed", it does not list the open files, which Hadoop 2.7 cannot do.
  * The argument "exported" is for Apache's namenode on an image that rfs has written: see diff.
  */
 public class Dump {
@@ -40,7 +41,7 @@ public class Dump {
     for (var all = fs.listEncryptionZones(); all.hasNext(); ) rest.add("zone " + all.next());
     for (var all = fs.listCachePools(); all.hasNext(); ) rest.add("pool " + all.next().getInfo());
     for (var all = fs.listCacheDirectives(null); all.hasNext(); ) rest.add("directive " + all.next().getInfo());
-    for (var all = fs.listOpenFiles(EnumSet.of(OpenFilesIterator.OpenFilesType.ALL_OPEN_FILES), "/"); all.hasNext(); ) {
+    if (!List.of(args).contains("closed")) for (var all = fs.listOpenFiles(EnumSet.of(OpenFilesIterator.OpenFilesType.ALL_OPEN_FILES), "/"); all.hasNext(); ) {
       var each = all.next();
       // After a restart, Apache also lists open files that only snapshots have.
       var now = fs.getClient().getFileInfo(each.getFilePath().startsWith("/") ? each.getFilePath() : "/");

@@ -6,13 +6,14 @@ workload_settings=(dfs.namenode.fs-limits.min-block-size=16 dfs.heartbeat.interv
 
 adoption_tool() {
   [ -d "$work/classes" ] || javac -nowarn -proc:none -cp "$(jars)" -d "$work/classes" "$clients"/adoption/{Workload,Dump}.java 2> >(grep -v '^Note' >&2)
-  java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dfile.encoding=UTF-8 -cp "$work/classes:$(jars)" "$@"
+  java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dfile.encoding=UTF-8 ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} \
+    -cp "$work/classes:$(jars)" "$@"
 }
 
 # workload SEED N [KIND...] | workload thaw: see Workload.java
 workload() { adoption_tool Workload "$@"; }
 
-# dump [old|exported]: see Dump.java
+# dump [old|closed|exported...]: see Dump.java
 dump() { adoption_tool Dump "$@"; }
 
 # facts [old]: the sorted dump without what a restart may change. Apache counts quotas anew at each start, and then takes equal

@@ -10,7 +10,10 @@ use_hadoop() {
   [ "$*" != 3.4.1 ] || return 0
   # The jars of some versions lack the pages that their daemons look for.
   mkdir -p "$work"/pages/webapps/{hdfs,datanode,journal,static}
-  apache_jars=$work/pages:$(with_dependencies org.apache.hadoop:hadoop-{common,hdfs,hdfs-client}:"$1")
+  local parts=(common hdfs)
+  [[ $1 == 2.7.* ]] || parts+=(hdfs-client)
+  parts=("${parts[@]/%/:$1}")
+  apache_jars=$work/pages:$(with_dependencies "${parts[@]/#/org.apache.hadoop:hadoop-}")
   [ $# = 1 ] || apache_jars+=:$(from_maven "${@:2}")
 }
 

@@ -64,7 +64,7 @@ async function checkNobodyListens(address: Address, env: ApacheEnv): Promise<voi
 /**
  * Keeps Apache's namenodes from serving their stale image. Those of this machine, and all that share a directory with
  * it, exit at startup. With journal nodes, no other one can become active. No image and no edits change. It can be
- * repeated. The journal nodes come last, because only a format undoes their fence. So a journal node is fenced only
+ * repeated. The journal nodes come last, because only an export undoes their fence. So a journal node is fenced only
  * while the directories are. Throws StartRefused if no majority of the journal nodes responds.
  */
 export async function fenceApache(storage: ApacheStorage, env: ApacheEnv): Promise<void> {
@@ -108,19 +108,14 @@ export async function fenceIfStale(directory: string, clusterId: string, lastTxi
 }
 
 /**
- * Undoes `fenceApache`. Call it when the newest image has all changes. It formats the journal on fenced journal nodes,
- * since nothing else resets their epoch. It can be repeated. Throws StartRefused unless all of them respond.
+ * Undoes `fenceApache`. Call it when the newest image has all changes. It can be repeated. Throws StartRefused unless
+ * all journal nodes respond.
  */
 export async function unfenceApache(config: Config, env: ApacheEnv): Promise<void> {
   const storage = await openApacheStorage(config);
   const { journal, images } = storage;
   if (journal !== undefined) await new JournalQuorumClient(journal, storage, env).unfence(images[0]?.txid ?? 0);
-  await unfenceDirectories(storage);
-}
-
-/** The part of `unfenceApache` that needs no journal node. */
-export async function unfenceDirectories({ directories }: ApacheStorage): Promise<void> {
-  for (const directory of directories) await setStorageType(directory, NAME_NODE_STORAGE_TYPE);
+  for (const directory of storage.directories) await setStorageType(directory, NAME_NODE_STORAGE_TYPE);
 }
 
 async function setStorageType(directory: string, type: string): Promise<void> {

@@ -16,7 +16,6 @@ export {
   isFenced,
   isJournalFenced,
   unfenceApache,
-  unfenceDirectories,
 } from './fencing.js';
 export type { ApacheEnv } from './journal-node.js';
 export { checkMaySaveImage, checkNotAlreadyExported, saveImage } from './save-image.js';

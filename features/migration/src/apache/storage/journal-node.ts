@@ -36,6 +36,9 @@ const CONNECT_TIMEOUT_MS = 10_000;
 /** A journal node scans its last segment before it responds (dfs.qjournal.new-epoch.timeout.ms). */
 const CALL_TIMEOUT_MS = 120_000;
 
+/** How doUpgrade fails when no doPreUpgrade has preceded it (NNUpgradeUtil.doUpgrade). */
+const NO_UPGRADE_BEGUN = /directory must (not )?exist for upgrade/;
+
 export const QJOURNAL_PROTOCOL = {
   name: 'org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol',
   version: 1,
@@ -102,9 +105,9 @@ export class JournalNodeClient {
     return (await this.promisedEpoch()) === PERMANENT_FENCE_EPOCH;
   }
 
-  /** Makes the journal node reject edits from writers with a lower epoch. Only `format` undoes PERMANENT_FENCE_EPOCH. */
+  /** Makes the journal node reject edits from writers with a lower epoch. */
   async promise(epoch: number): Promise<void> {
-    if (epoch === PERMANENT_FENCE_EPOCH && (await this.isFenced())) return;
+    if (epoch === PERMANENT_FENCE_EPOCH) return this.fence();
     await this.call('newEpoch', { ...this.journal, nsInfo: this.namespace(), epoch });
   }
 
@@ -117,9 +120,44 @@ export class JournalNodeClient {
     return this.call('prepareRecovery', { reqInfo, segmentTxId });
   }
 
-  /** Removes the node's edits and its promises, as `hdfs namenode -initializeSharedEdits -force` does. */
-  async format(): Promise<void> {
-    await this.call('format', { ...this.journal, nsInfo: this.namespace(), force: true });
+  /**
+   * No call lowers an epoch, and Hadoop 2.8 to 3.1 refuse to format a journal that has files (HDFS-11112). So the fence
+   * begins an upgrade, which keeps the present epoch in the directory `previous`.
+   */
+  private async fence(): Promise<void> {
+    if (await this.isFenced()) return;
+    await this.finishUpgrade();
+    await this.call('doPreUpgrade', this.journal);
+    await this.upgrade();
+    await this.call('newEpoch', { ...this.journal, nsInfo: this.namespace(), epoch: PERMANENT_FENCE_EPOCH });
+  }
+
+  /** Restores the journal as it was before PERMANENT_FENCE_EPOCH, also if that promise or this method was interrupted. */
+  async unfence(): Promise<void> {
+    if (await this.isFenced()) {
+      await this.call('doRollback', this.journal);
+      // A journal node caches its epoch. Only another upgrade makes it read the restored one.
+      await this.finishUpgrade();
+      await this.call('doPreUpgrade', this.journal);
+    }
+    await this.finishUpgrade();
+    if (!(await this.isFenced())) return;
+    throw new StartRefused(
+      `journal node ${this.name} stays fenced, because its directory "previous" was removed. Stop it, copy its file ` +
+        'last-writer-epoch over last-promised-epoch, start it, and run this command again',
+    );
+  }
+
+  /** Completes and finalizes an upgrade, if one has begun. */
+  private async finishUpgrade(): Promise<void> {
+    await this.upgrade().catch((error: Error) => {
+      if (!NO_UPGRADE_BEGUN.test(error.message)) throw error;
+    });
+    await this.call('doFinalize', this.journal);
+  }
+
+  private async upgrade(): Promise<void> {
+    await this.call('doUpgrade', { ...this.journal, sInfo: this.namespace().storageInfo });
   }
 
   private namespace(): NamespaceInfoProto {

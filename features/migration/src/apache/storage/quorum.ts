@@ -51,21 +51,20 @@ export class JournalQuorumClient {
     return ask(this.nodes, this.majority, (node) => node.promise(epoch).then(() => node));
   }
 
-  /** Formats the journal if it is fenced. Its edits must all be in the image with `imageTxid`. */
+  /** Undoes `fence`, even an interrupted one. The edits of a fenced journal must all be in the image with `imageTxid`. */
   async unfence(imageTxid: number): Promise<void> {
     const states = await ask(this.nodes, this.nodes.length, async (node) => {
       return { node, isFenced: await node.isFenced(), later: await node.segmentsFrom(imageTxid + 1) };
     });
-    if (!states.some(({ isFenced }) => isFenced)) return;
     const ahead = states.find(({ later }) => later.some(({ endTxid }) => endTxid > imageTxid));
-    if (ahead !== undefined) {
+    if (ahead !== undefined && states.some(({ isFenced }) => isFenced)) {
       throw new StartRefused(
         `journal node ${ahead.node.name} has edits after transaction ${imageTxid}, which no image here has. To roll ` +
           'back to them, stop each journal node and copy its file last-writer-epoch over last-promised-epoch',
       );
     }
-    // Format the fenced nodes last, so that a retry after an interruption still finds the journal fenced.
-    for (const { node } of states.sort((a, b) => Number(a.isFenced) - Number(b.isFenced))) await node.format();
+    // The fenced nodes come last, so that a retry after an interruption still finds the journal fenced.
+    for (const { node } of states.sort((a, b) => Number(a.isFenced) - Number(b.isFenced))) await node.unfence();
   }
 
   /**

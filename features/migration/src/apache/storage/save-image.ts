@@ -24,7 +24,7 @@ const USE_FIRST_EXPORT = `Start Apache's namenode where the export ran, and run 
 
 /**
  * Throws StartRefused if an image with this txid would hide another file system or newer changes of the same one, or if
- * a journal node that must be formatted afterwards does not respond.
+ * a journal node that must be unfenced afterwards does not respond.
  */
 export async function checkMaySaveImage(
   locations: ApacheStorageLocations,

@@ -5,11 +5,14 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { lockDirectory } from '@rfs/base/disk';
+import { failure } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
+import type { ReplySink } from '@rfs/protocol/service';
 import { newestImage, openApacheStorage } from './directories.js';
 import { checkApacheStopped, fenceApache, fenceIfStale, unfenceApache } from './fencing.js';
 import { QJOURNAL_PROTOCOL } from './journal-node.js';
+import { JournalQuorumClient } from './quorum.js';
 import { checkNotAlreadyExported } from './save-image.js';
 import { createTestEditSegment, createTestNameDirectories, testApacheEnv } from './storage.fixture.js';
 import { readVersionFile } from './version-file.js';
@@ -32,7 +35,17 @@ async function serve(t: TestContext, table: ProtocolTable): Promise<string> {
 
 /** A journal node with segments by their first txids. Only the last one is in progress. */
 async function journalNode(t: TestContext, writer: number, ranges: readonly (readonly [number, number])[]) {
-  const state = { epoch: writer, ranges };
+  const state = { epoch: writer, ranges, stepsLeft: Number.POSITIVE_INFINITY };
+  /** The epoch in each directory. `state.epoch` is the cached one. */
+  const disk = new Map([['current', writer]]);
+  const rename = (from: string, to: string) => disk.has(from) && disk.set(to, disk.get(from)!).delete(from);
+  const promise = (epoch: number) => disk.set('current', Object.assign(state, { epoch }).epoch);
+  const step = (call: ReplySink<object>, change: () => unknown, refusal?: string | false) => {
+    const reason = state.stepsLeft-- <= 0 ? 'interrupted' : refusal;
+    if (reason) return call.fail(failure('IOException', reason));
+    change();
+    call.reply({});
+  };
   const http = createServer((request, response) => {
     const first = Number(/segmentTxId=(\d+)/.exec(request.url ?? '')?.[1]);
     response.setHeader('connection', 'close');
@@ -47,12 +60,21 @@ async function journalNode(t: TestContext, writer: number, ranges: readonly (rea
     getJournalState: (call) => call.reply({ lastPromisedEpoch: state.epoch }),
     getEditLogManifest: (call) =>
       call.reply({ manifest: { logs: logs() }, httpPort: (http.address() as AddressInfo).port }),
-    newEpoch: (call, { epoch }) => call.reply(Object.assign(state, { epoch })),
+    newEpoch: (call, { epoch }) => step(call, () => promise(epoch)),
     prepareRecovery: (call, { segmentTxId }) =>
       call.reply({ segmentState: logs().find(({ startTxId }) => startTxId === segmentTxId), lastWriterEpoch: writer }),
-    format: (call) => call.reply(Object.assign(state, { epoch: 0, ranges: [] })),
+    doPreUpgrade: (call) =>
+      step(call, () => rename('current', 'tmp'), (disk.has('tmp') || disk.has('previous')) && 'in an upgrade'),
+    doUpgrade: (call) =>
+      step(
+        call,
+        () => rename('tmp', 'previous') && promise(disk.get('previous')!),
+        !disk.has('tmp') && 'previous.tmp directory must exist for upgrade.',
+      ),
+    doRollback: (call) => step(call, () => rename('previous', 'current')),
+    doFinalize: (call) => step(call, () => disk.delete('previous')),
   });
-  return { address: await serve(t, table), state };
+  return { address: await serve(t, table), state, disk };
 }
 
 const sharing = (...addresses: string[]) => ({
@@ -133,7 +155,29 @@ test('fencing can be repeated, and is undone only when an image has all edits', 
   putImage('a', 100);
   for (const _ of [1, 2]) await unfenceApache(config, testApacheEnv);
   assert.deepEqual((await openApacheStorage(config)).version, version);
-  assert.equal(node.state.epoch, 0);
+  assert.equal(node.state.epoch, 1);
+});
+
+test('a journal node gets its epoch back, wherever fencing or unfencing was interrupted', async (t) => {
+  const { address, state, disk } = await journalNode(t, 7, []);
+  const storage = await openApacheStorage(createTestNameDirectories(t, () => sharing(address)).config);
+  const quorum = new JournalQuorumClient(storage.journal!, storage, testApacheEnv);
+  for (let steps = 0; steps < 11; steps++) {
+    for (const fencesAgain of [false, true]) {
+      state.stepsLeft = steps;
+      await assert.rejects(
+        quorum.fence().then(() => quorum.unfence(2)),
+        /interrupted/,
+      );
+      state.stepsLeft = Number.POSITIVE_INFINITY;
+      if (fencesAgain) await quorum.fence();
+      await quorum.unfence(2);
+      assert.deepEqual([state.epoch, ...disk], [7, ['current', 7]]);
+    }
+  }
+  await quorum.fence();
+  disk.delete('previous');
+  await assert.rejects(quorum.unfence(2), /stays fenced/);
 });
 
 test('the shared edits refuse a second export, and even a repeated one after Apache has run', async (t) => {

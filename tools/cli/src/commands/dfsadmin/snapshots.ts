@@ -65,7 +65,7 @@ async function provision(admin: DfsAdminClient, word: string): Promise<string> {
   }
   const src = trashDirectoryOf(path);
   const { fs: trash } = await calls.call('getFileInfo', { src });
-  if (trash !== undefined && trash.permission.perm !== TRASH_MODE) {
+  if (trash !== undefined && (trash.permission.perm & 0o1777) !== TRASH_MODE) {
     const text = `Can't provision trash for snapshottable directory ${path} because trash path ${src} already exists.`;
     throw refused('FileAlreadyExistsException', text);
   }

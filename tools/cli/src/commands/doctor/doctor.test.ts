@@ -137,6 +137,7 @@ test('doctor tells a user who has specified no configuration how to specify one'
     checkSettings(takeGenericOptions(args), context).found[0]?.next ?? '';
   assert.match(nextOf(), /HADOOP_CONF_DIR/);
   assert.equal(nextOf('-fs', 'hdfs://nn1'), '');
+  assert.match(nextOf('-D', 'rfs.block.access.token.fields=hadoop-2'), /last old Apache datanode/);
 });
 
 test('each namenode of a nameservice needs an address, and fs.defaultFS should name a nameservice', async () => {

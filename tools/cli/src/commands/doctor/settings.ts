@@ -87,6 +87,11 @@ export function checkSettings(
     const none = `${keys.join(', ')} ${keys.length === 1 ? 'has' : 'have'} no effect.`;
     found.push(adviceFinding(`${none} ${reason}`, 'Remove the setting unless another program needs it.'));
   }
+  const { blockTokenFields } = namenodeOptions;
+  if (config.get(blockTokenFields) !== 'all') {
+    const text = `Because of ${blockTokenFields.key}, block tokens allow as much as in Apache HDFS, and cannot be revoked.`;
+    found.push(adviceFinding(text, 'Remove the setting when the last old Apache datanode has been replaced.'));
+  }
   const count = config.explicitKeys().length;
   if (count === 0 && generic.fs === undefined) {
     const next = 'Set HADOOP_CONF_DIR to the directory with the configuration of your cluster.';

@@ -78,7 +78,7 @@ function fileText({ fs }: GetFileInfoResponseProto): string {
     id: fs.fileId ?? 0,
     owner: fs.owner,
     group: fs.group,
-    mode: fs.permission.perm,
+    mode: fs.permission.perm & 0o1777,
     mtimeMs: fs.modification_time,
     lengthBytes: fs.length,
     replication: fs.block_replication ?? 0,

@@ -29,6 +29,14 @@ export const transferProtectionOptions = {
     default: 'false',
     help: 'Whether new block tokens use the protobuf format, which Hadoop 2 cannot read. Datanodes accept both formats.',
   }),
+  blockTokenFields: defineOption({
+    key: 'rfs.block.access.token.fields',
+    type: enumSetting('all', 'hadoop-2', 'hadoop-3'),
+    default: 'all',
+    help:
+      'Limits new block tokens to the fields that old Apache datanodes know. hadoop-2: for versions before 2.10. ' +
+      'hadoop-3: for 3.0 to 3.1.3, 3.2.0 and 3.2.1. Such tokens allow as much as those of Apache HDFS, and cannot be revoked.',
+  }),
 };
 
 /** Settings of namenodes and datanodes for block tokens and the ciphers of the data port. */
@@ -73,7 +81,7 @@ export const dataPortSecurityOptions = {
   }),
 };
 
-const { dataTransferProtection, encryptDataTransfer } = transferProtectionOptions;
+const { dataTransferProtection, encryptDataTransfer, blockTokenFields, blockTokenProtobuf } = transferProtectionOptions;
 const { blockTokens, blockKeyIntervalMs, blockTokenLifetimeMs } = dataPortSecurityOptions;
 
 /** Rules of namenodes and datanodes for these settings. */
@@ -90,6 +98,13 @@ export const dataPortConfigRules: readonly ConfigRule[] = [
     check: (config) =>
       config.get(dataTransferProtection) && !isSecure(config) && !config.get(encryptDataTransfer)
         ? `Hadoop's clients use this only with Kerberos; set hadoop.security.authentication, or ${encryptDataTransfer.key}`
+        : undefined,
+  },
+  {
+    options: [blockTokenFields, blockTokenProtobuf],
+    check: (config) =>
+      config.get(blockTokenFields) === 'hadoop-2' && config.get(blockTokenProtobuf)
+        ? `Hadoop 2 cannot read block tokens in the protobuf format; unset ${blockTokenProtobuf.key}`
         : undefined,
   },
   {

@@ -2,6 +2,7 @@ import type { Config, ConfigRule } from '../../config.js';
 import { defineOption, defineOptionalOption } from '../../option.js';
 import { booleanSetting, portListSetting, saslQopSetting } from '../../option-types.js';
 import { isSecure } from '../../secure.js';
+import { transferProtectionOptions } from './data-transfer.js';
 
 /** The setting that names the Java class which chooses the protection of an RPC connection. */
 export const SASL_RESOLVER_KEY = 'hadoop.security.saslproperties.resolver.class';
@@ -41,6 +42,13 @@ export const auxiliaryPortOptions = {
 
 /** Rules of namenodes for these settings. */
 export const auxiliaryPortRules: readonly ConfigRule[] = [
+  {
+    options: [auxiliaryPortOptions.sendQop, transferProtectionOptions.blockTokenFields],
+    check: (config) =>
+      config.get(auxiliaryPortOptions.sendQop) && config.get(transferProtectionOptions.blockTokenFields) !== 'all'
+        ? 'block tokens for old datanodes have no field for the protection level; unset one of these settings'
+        : undefined,
+  },
   {
     options: [auxiliaryPortOptions.sendQop],
     check: (config) =>
