@@ -22,9 +22,11 @@ test('a repeated setQuota call gets its first response after owners have lost th
 test('a summary names a storage type that old clients lack only where it is in use', () => {
   const { SSD, DISK, ARCHIVE, NVDIMM } = StorageTypeProto;
   const leader = new TestNamenodeGroup().node(1);
+  leader.services.active.services.setLimits({ ...leader.machine.limits, ownersSetQuota: true }, () => undefined);
+  leader.call('mkdirs', { src: '/a/b', masked: { perm: 0o755 }, createParent: true });
   const typesWithQuotaOn = (storageType: StorageTypeProto) => {
-    leader.call('setQuota', { path: '/', namespaceQuota: MAX_LONG, storagespaceQuota: 1, storageType });
-    const infos = leader.call('getQuotaUsage', { path: '/' }).response?.usage.typeQuotaInfos;
+    leader.call('setQuota', { path: '/a/b', namespaceQuota: MAX_LONG, storagespaceQuota: 1, storageType });
+    const infos = leader.call('getQuotaUsage', { path: '/a/b' }).response?.usage.typeQuotaInfos;
     return infos?.typeQuotaInfo.map(({ type }) => type);
   };
   assert.deepEqual(typesWithQuotaOn(DISK), [SSD, DISK, ARCHIVE]);

@@ -39,7 +39,11 @@ public class Dump {
     var rest = new TreeSet<String>();
     if (!isOld) for (var each : fs.getAllErasureCodingPolicies()) rest.add("ecPolicy " + each.getPolicy().getName() + " " + each.getPolicy().getId() + " " + each.getState());
     for (var all = fs.listEncryptionZones(); all.hasNext(); ) rest.add("zone " + all.next());
-    for (var all = fs.listCachePools(); all.hasNext(); ) rest.add("pool " + all.next().getInfo());
+    for (var all = fs.listCachePools(); all.hasNext(); ) {
+      var pool = all.next().getInfo();
+      // Hadoop 2.7 lacks this attribute.
+      rest.add("pool " + (pool.getDefaultReplication() == null ? pool.setDefaultReplication((short) 1) : pool));
+    }
     for (var all = fs.listCacheDirectives(null); all.hasNext(); ) rest.add("directive " + all.next().getInfo());
     if (!List.of(args).contains("closed")) for (var all = fs.listOpenFiles(EnumSet.of(OpenFilesIterator.OpenFilesType.ALL_OPEN_FILES), "/"); all.hasNext(); ) {
       var each = all.next();

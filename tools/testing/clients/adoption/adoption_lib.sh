@@ -5,7 +5,7 @@ need java javac
 workload_settings=(dfs.namenode.fs-limits.min-block-size=16 dfs.heartbeat.interval=1 dfs.namenode.acls.enabled=true)
 
 adoption_tool() {
-  [ -d "$work/classes" ] || javac -nowarn -proc:none -cp "$(jars)" -d "$work/classes" "$clients"/adoption/{Workload,Dump}.java 2> >(grep -v '^Note' >&2)
+  [ -d "$work/classes" ] || javac -J-XX:TieredStopAtLevel=1 -nowarn -proc:none -cp "$(jars)" -d "$work/classes" "$clients"/adoption/{Workload,Dump}.java 2> >(grep -v '^Note' >&2)
   java -Xmx400m -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Dfile.encoding=UTF-8 ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} \
     -cp "$work/classes:$(jars)" "$@"
 }

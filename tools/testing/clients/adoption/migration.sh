@@ -33,6 +33,7 @@ dfs -setfacl --set user::rw-,user:ann:rw-,group::---,other::--- $1/file
 dfs -setfacl -m default:group:staff:r-x $1/inner
 dfs -setfattr -n user.color -v red $1/file
 dfs -cp -pax $1/file $1/copy
+dfs -cp $1/file $1/inner
 dfs -touchz $1/empty $1/deleted
 dfs -chmod 1770 $1/inner
 dfs -chown ann:staff $1/empty
@@ -44,13 +45,17 @@ dfsadmin -allowSnapshot $1
 dfs -createSnapshot $1 first
 dfs -appendToFile numbers $1/file
 dfs -truncate -w 1000 $1/copy
-dfs -mv $1/empty $1/inner
+dfs -mv $1/empty $1/renamed
 dfs -rm -skipTrash $1/deleted
 ! dfs -cat $1/deleted
 ! dfs -mkdir $1/file
 ! dfs -rm -r -skipTrash $1
 END
+  # Apache's namenode lets -w return early if a snapshot has the block.
+  eventually is_closed "$1/copy"
 }
+
+is_closed() { client fsck "$1" | grep -E 'Total files:\s+1$'; }
 
 # inspect DIRECTORY
 inspect() {
@@ -105,11 +110,13 @@ verify() {
   use_shell "$1"
 }
 
+save_images() { local verb; for verb in '-safemode enter' -saveNamespace '-safemode leave'; do must client dfsadmin "$verb"; done; }
+
 fill_apache() {
   local kind
   [ -z "$secure" ] || must client key create key
   workload "$seed" 150 "${left_out[@]}" > steps
-  checkpoint
+  save_images
   workload $((seed + 1000)) 100 "${left_out[@]}" >> steps
   use_shell "with Apache's namenode"
   state > before
@@ -195,7 +202,7 @@ roll_back
 verify "after the rollback"
 
 inspect /shell3 > before
-checkpoint
+save_images
 eventually client haadmin -failover "$first" "$second"
 daemon stop datanode dn2
 inspect /shell3 | diff before - >&2 || wrong "the other namenode shows something else"
