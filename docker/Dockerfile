@@ -8,7 +8,7 @@ RUN [ -d dist ] || { npm ci --ignore-scripts --no-audit --no-fund && npm run pac
 RUN mkdir /rfs && tar -xzf dist/rfs-hdfs-*.tgz -C /rfs --strip-components 1
 
 FROM node:26-slim AS build
-# To compile lmdb with optimization, and the native addon if the package has no prebuilt one.
+# To compile lmdb with optimization and the native addon, if the package has no prebuilt ones.
 RUN apt-get update && apt-get install -y --no-install-recommends g++ make python3
 WORKDIR /rfs
 # The dependencies come first, so that a change of the program does not compile lmdb again.

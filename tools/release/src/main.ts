@@ -7,6 +7,7 @@ import { join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import { archiveDockerBuildContext, archiveHelmChart } from './containers.js';
 import {
+  checkNativeDependencies,
   clientPackageContents,
   missingAddonTool,
   type PackageContents,
@@ -42,6 +43,7 @@ await runMain(async () => {
 
   const programTarball = packWithSbom(program);
   const clientTarball = packWithSbom(client);
+  checkNativeDependencies([programTarball, clientTarball]);
   archiveDockerBuildContext(programTarball, join(OUTPUT_DIRECTORY, `rfs-image-context-${version}.tar.gz`));
   archiveHelmChart(join(OUTPUT_DIRECTORY, `rfs-${version}.tgz`));
   writeFileSync(join(OUTPUT_DIRECTORY, 'RELEASE-NOTES.md'), notes);

@@ -1,4 +1,5 @@
 export { asLocalFault, isDefect } from './defect.js';
+export { explainNativeLoadFailure } from './native-load.js';
 
 /**
  * An expected refusal, returned as a value: throwing takes about 6 µs, returning 6 ns. `code` is the name of a row in

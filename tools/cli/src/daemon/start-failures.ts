@@ -1,6 +1,7 @@
 import { userInfo } from 'node:os';
 import { parseAuthority } from '@rfs/base/address';
 import type { Config, OptionTable } from '@rfs/base/config';
+import { explainNativeLoadFailure } from '@rfs/base/failure';
 
 /** Errors whose message is written for operators. */
 const FOR_OPERATORS: ReadonlySet<string> = new Set([
@@ -28,7 +29,7 @@ export function explainStartFailure(error: unknown, table: OptionTable, config: 
       'name, or add it to DNS or to /etc/hosts'
     );
   }
-  if (path === undefined) return error.stack ?? error.message;
+  if (path === undefined) return explainNativeLoadFailure(error) ?? error.stack ?? error.message;
   if (code === 'EACCES' || code === 'EPERM') {
     return `the user ${userInfo().username} cannot access ${path} (${error.message}). Change its owner to this user with chown`;
   }

@@ -1,5 +1,5 @@
 import { ConfigError } from '@rfs/base/config';
-import { FailureError, StartRefused } from '@rfs/base/failure';
+import { explainNativeLoadFailure, FailureError, StartRefused } from '@rfs/base/failure';
 import { DEFAULT_NAMENODE } from '@rfs/client/environment';
 import type { Argv } from 'yargs';
 import type { Terminal } from '../terminal/index.js';
@@ -71,8 +71,9 @@ function splitProperty(word: string): string[] {
  * exit code. Other errors are thrown again.
  */
 export function reportCommandError(name: string, error: unknown, terminal: Terminal): number {
-  if (error instanceof FailureError) {
-    terminal.err(`${name}: ${errorMessageOf(error)}\n`);
+  const refusal = error instanceof FailureError ? errorMessageOf(error) : explainNativeLoadFailure(error);
+  if (refusal !== undefined) {
+    terminal.err(`${name}: ${refusal}\n`);
     return EXIT_REFUSED;
   }
   if (!(error instanceof UsageError || error instanceof ConfigError || error instanceof StartRefused)) throw error;

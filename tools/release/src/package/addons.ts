@@ -1,13 +1,18 @@
 import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { ReleaseError, runAndCaptureStdout, withTemporaryDirectory } from '../project.js';
+import { lmdbBinaryPath, lmdbCompilerArguments } from './lmdb.js';
 
 /** The directory of the addon, in the clone and in the package. */
 export const ADDON_DIRECTORY = 'common/base/native';
 
 /** The oldest glibc that Node.js 20 supports is 2.28. */
 const GLIBC_MINOR = 28;
+/** The last number of each series of symbol versions in RHEL 8, which has that glibc and the C++ library of GCC 8. */
+const NEWEST_VERSIONS: Readonly<Record<string, number>> = { GLIBC_2: GLIBC_MINOR, 'GLIBCXX_3.4': 25, 'CXXABI_1.3': 11 };
+const BINARY = /\.(node|so(\.\d+)*)$/;
+const NOT_LOADED_WITH_GLIBC = /musl|\/@lmdb\//;
 /** Zig's name for each architecture of Node.js. */
 const ARCHITECTURES = { x64: 'x86_64', arm64: 'aarch64' };
 
@@ -20,28 +25,68 @@ export function missingAddonTool(): string | undefined {
 }
 
 /**
- * Compiles the addon for Linux on x64 and arm64.
+ * Compiles rfs's addon and that of lmdb for Linux on x64 and arm64.
  * @returns the content of each binary, by its path in the package
  * @throws ReleaseError if a binary needs a symbol that glibc 2.28 lacks
  */
 export function prebuildAddons(): Record<string, Uint8Array> {
   return withTemporaryDirectory((directory) =>
     Object.fromEntries(
-      Object.entries(ARCHITECTURES).map(([architecture, target]) => {
+      Object.entries(ARCHITECTURES).flatMap(([architecture, target]) => {
+        const options = ['-target', `${target}-linux-gnu.2.${GLIBC_MINOR}`, '-mcpu=baseline', '-s'];
         const name = `rfs-linux-${architecture}.node`;
-        const binary = join(directory, name);
-        const compiler = ['zig', 'cc', '-target', `${target}-linux-gnu.2.${GLIBC_MINOR}`, '-mcpu=baseline', '-s'];
-        runAndCaptureStdout('sh', [`${ADDON_DIRECTORY}/compile.sh`, binary, ...compiler]);
-        const unavailable = findNonPortableSymbols(runAndCaptureStdout('readelf', ['--dyn-syms', '--wide', binary]));
-        if (unavailable.length > 0) {
-          throw new ReleaseError(
-            `${name} needs ${unavailable.join(', ')}, which glibc 2.${GLIBC_MINOR} lacks. Use syscall() or an older function.`,
-          );
-        }
-        return [`${ADDON_DIRECTORY}/${name}`, readFileSync(binary)];
+        const [addon, lmdb] = [join(directory, name), join(directory, `lmdb-${architecture}.node`)];
+        runAndCaptureStdout('sh', [`${ADDON_DIRECTORY}/compile.sh`, addon, 'zig', 'cc', ...options]);
+        runAndCaptureStdout('zig', ['c++', ...options, ...lmdbCompilerArguments(), '-o', lmdb]);
+        return [
+          [`${ADDON_DIRECTORY}/${name}`, readPortableBinary(addon)],
+          [lmdbBinaryPath(architecture), readPortableBinary(lmdb)],
+        ];
       }),
     ),
   );
+}
+
+function readPortableBinary(path: string): Uint8Array {
+  const unavailable = findNonPortableSymbols(runAndCaptureStdout('readelf', ['--dyn-syms', '--wide', path]));
+  if (unavailable.length === 0) return readFileSync(path);
+  throw new ReleaseError(
+    `${basename(path)} needs ${unavailable.join(', ')}, which glibc 2.${GLIBC_MINOR} lacks. Use syscall() or an older function.`,
+  );
+}
+
+/**
+ * Installs packages for each architecture, and checks the binaries that they would load on a system with glibc.
+ * @throws ReleaseError if a binary needs newer libraries than those of RHEL 8
+ */
+export function checkNativeDependencies(tarballs: readonly string[]): void {
+  const faults = Object.keys(ARCHITECTURES).flatMap((architecture) =>
+    withTemporaryDirectory((directory) => {
+      const system = [`--cpu=${architecture}`, '--os=linux', '--libc=glibc'];
+      const options = ['--prefix=.', '--ignore-scripts', '--legacy-peer-deps', '--no-audit', '--include=optional'];
+      runAndCaptureStdout('npm', ['install', ...options, ...system, ...tarballs], directory);
+      return readdirSync(directory, { recursive: true, encoding: 'utf8' })
+        .filter((path) => BINARY.test(path) && !NOT_LOADED_WITH_GLIBC.test(path))
+        .flatMap((path) => {
+          const versions = findTooNewVersions(runAndCaptureStdout('readelf', ['--version-info', path], directory));
+          return versions.length === 0 ? [] : [`${path} needs ${versions.join(', ')}.`];
+        });
+    }),
+  );
+  if (faults.length > 0)
+    throw new ReleaseError(
+      `${faults.join('\n')}\nRHEL 8 lacks these. Use another version of the package, or compile it like lmdb.`,
+    );
+}
+
+/**
+ * The versions of the C and C++ libraries that a binary needs, and that RHEL 8 lacks.
+ * @param table the output of `readelf --version-info`
+ */
+export function findTooNewVersions(table: string): string[] {
+  return [...table.matchAll(/Name: (GLIBC_2|GLIBCXX_3\.4|CXXABI_1\.3)\.(\d+)/g)]
+    .filter(([, series, number]) => Number(number) > NEWEST_VERSIONS[series!]!)
+    .map(([, series, number]) => `${series}.${number}`);
 }
 
 /**

@@ -1,4 +1,4 @@
-export { missingAddonTool, prebuildAddons } from './addons.js';
+export { checkNativeDependencies, missingAddonTool, prebuildAddons } from './addons.js';
 export { clientPackageContents } from './client.js';
 export { type PackageContents, packNpmTarball, SBOM_PATH, thirdPartyComponentsOf } from './pack.js';
 export { programPackageContents } from './program.js';

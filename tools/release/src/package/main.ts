@@ -18,7 +18,7 @@ function addonsIfPossible(): Record<string, Uint8Array> | undefined {
   const missing = missingAddonTool();
   if (missing === undefined) return prebuildAddons();
   process.stderr.write(
-    `The package lacks the prebuilt addons for Linux, so datanodes will be slower unless its installation finds a C compiler.\n${missing}\n`,
+    `The package lacks the prebuilt addons for Linux, so unless its installation finds a compiler, datanodes will be slower and namenodes will need glibc 2.34.\n${missing}\n`,
   );
   return undefined;
 }

@@ -30,6 +30,8 @@ export interface PackageContents {
   readonly generated: Readonly<Record<string, string | Uint8Array>>;
   /** The workspaces whose bundles are in the package. Each has esbuild's dist/metafile.json. */
   readonly bundles: readonly string[];
+  /** The directories of the packages of others from which `copied` has files. */
+  readonly vendored?: readonly string[];
 }
 
 /** The path of the SBOM in a package. */
@@ -45,12 +47,12 @@ export const readPackageLock = (): PackageLockEntries => JSON.parse(readText('pa
  * The packages of others that users get with these contents.
  * @throws ReleaseError if a bundled one does not have the version of package-lock.json
  */
-export function thirdPartyComponentsOf({ manifest, bundles }: PackageContents): ThirdPartyComponent[] {
+export function thirdPartyComponentsOf({ manifest, bundles, vendored = [] }: PackageContents): ThirdPartyComponent[] {
   const bundled = bundles.flatMap((workspace) =>
     bundledPackageDirectories(JSON.parse(readText(`${workspace}/dist/metafile.json`))),
   );
   const external = Object.keys({ ...manifest.dependencies, ...manifest.optionalDependencies });
-  const components = findThirdPartyComponents(readPackageLock(), bundled, external);
+  const components = findThirdPartyComponents(readPackageLock(), [...bundled, ...vendored], external);
   const stale = components.find((each) => each.bundled && readManifest(each.directory).version !== each.version);
   if (stale !== undefined) throw new ReleaseError(`${stale.directory} is not version ${stale.version}. Run npm ci.`);
   return components;

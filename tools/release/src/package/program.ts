@@ -5,6 +5,7 @@ import { COMMANDS, FEATURES, summaryWithStability } from '@rfs/main/program';
 import { REPOSITORY_ROOT, readManifest, readText, runAndCaptureStdout } from '../project.js';
 import { lockEntryOf } from '../third-party/index.js';
 import { ADDON_DIRECTORY } from './addons.js';
+import { copiedLmdbFiles, LMDB_SOURCE, lmdbDependencies } from './lmdb.js';
 import { type ManualPageContent, manualPageName, renderManualPage } from './manual-page.js';
 import { type PackageContents, readPackageLock } from './pack.js';
 
@@ -34,6 +35,9 @@ const ADDON_SOURCES = readdirSync(join(REPOSITORY_ROOT, ADDON_DIRECTORY))
   .filter((name) => /\.(c|h|sh)$/.test(name))
   .map((name) => `${ADDON_DIRECTORY}/${name}`);
 
+/** The packages that tools/rfs/bundle.js leaves out of the bundle. */
+const EXTERNAL: readonly string[] = JSON.parse(readText('tools/rfs/external.json'));
+
 /** The features that bundle a web page. */
 const PAGES = readdirSync(join(REPOSITORY_ROOT, 'features'))
   .map((name) => `features/${name}`)
@@ -49,6 +53,7 @@ export async function programPackageContents(addons?: Readonly<Record<string, Ui
   const manual = Object.fromEntries(
     (await manualPages()).map((page) => [`man/${manualPageName(page.command)}.1`, renderManualPage(page, version)]),
   );
+  const external = EXTERNAL.flatMap((each) => (addons && each === 'lmdb' ? lmdbDependencies() : [each]));
   return {
     manifest: {
       name,
@@ -61,26 +66,27 @@ export async function programPackageContents(addons?: Readonly<Record<string, Ui
       bin: { rfs: PROGRAM },
       man: Object.keys(manual),
       scripts: addons === undefined ? { compile, postinstall: compile } : { compile },
-      dependencies: externalPackages({ optional: false }),
-      optionalDependencies: externalPackages({ optional: true }),
+      dependencies: testedVersions(external, { optional: false }),
+      optionalDependencies: testedVersions(external, { optional: true }),
     },
     copied: {
       ...Object.fromEntries(
         [...FILES, ...ADDON_SOURCES, ...PAGES.map((directory) => `${directory}/dist/web`)].map((path) => [path, path]),
       ),
+      ...(addons && copiedLmdbFiles()),
       'README.md': README,
     },
     generated: { ...manual, ...addons },
     bundles: ['tools/rfs', ...PAGES],
+    vendored: addons ? [LMDB_SOURCE] : [],
   };
 }
 
-/** The packages that tools/rfs/bundle.js leaves out of the bundle, at exactly the versions that were tested. */
-function externalPackages({ optional }: { optional: boolean }): Record<string, string> {
+/** The optional or the required ones of these packages, at exactly the versions that were tested. */
+function testedVersions(names: readonly string[], { optional }: { optional: boolean }): Record<string, string> {
   const lock = readPackageLock();
-  const names: string[] = JSON.parse(readText('tools/rfs/external.json'));
   return Object.fromEntries(
-    names.sort().flatMap((name) => {
+    names.toSorted().flatMap((name) => {
       const entry = lockEntryOf(lock, `node_modules/${name}`);
       return (entry.optional ?? false) === optional ? [[name, entry.version]] : [];
     }),

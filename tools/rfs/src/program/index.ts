@@ -40,8 +40,8 @@ export async function dispatchCommand(
     terminal.err(`rfs: unknown command "${name}".${suggestion}\nRun "rfs --help" for the list of commands.\n`);
     return 2;
   }
-  const command = await entry.load();
   try {
+    const command = await entry.load();
     const code = await command.run(args, { ...outside, features: FEATURES });
     const isHelp = args.includes('--help') || HELP_WORDS.includes(args[0] ?? '');
     if (code === 0 && isHelp && entry.stability !== 'stable')
