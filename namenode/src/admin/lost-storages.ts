@@ -1,4 +1,4 @@
-import { matchesDatanodeName } from '../blocks/index.js';
+import { findNamedDatanodes } from '../blocks/index.js';
 import { type CallDeclarations, checkAllStoragesReported, type FsckRepairDeps } from '../clients/index.js';
 import { CommandKind, checkSuperuser, MAX_STORAGES_PER_COMMAND } from '../namespace/index.js';
 import { CommandReplySink, type Proposer } from '../runtime/index.js';
@@ -33,9 +33,10 @@ export const lostStorageCalls = {
         return;
       }
       const isUnavailable = (storageId: string): boolean => blocks.evidence.stateOf(storageId) === 'unavailable';
-      const lost = knownStorages
-        .all()
-        .filter((row) => isUnavailable(row.storageId) && (row.storageId === name || matchesDatanodeName(row, name)))
+      const all = knownStorages.all();
+      const named = new Set(findNamedDatanodes(name, all, (row) => row));
+      const lost = all
+        .filter((row) => isUnavailable(row.storageId) && (row.storageId === name || named.has(row)))
         .slice(0, MAX_STORAGES_PER_COMMAND);
       const storageIds = lost.map(({ storageId }) => storageId);
       const respond = () => {

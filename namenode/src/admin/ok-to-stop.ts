@@ -1,6 +1,6 @@
 import type { Failure } from '@rfs/base/failure';
 import type { InodeId } from '@rfs/base/ids';
-import type { BlockManager, Datanode } from '../blocks/index.js';
+import { type BlockManager, type Datanode, findNamedDatanodes } from '../blocks/index.js';
 import {
   pathInSnapshot,
   pathOf,
@@ -33,7 +33,7 @@ const SLOTS_PER_STEP = 5000;
 
 /**
  * Checks that no block becomes unreadable if these datanodes stop now. Must run on the leader.
- * @param names see `Datanode.isNamed`
+ * @param names see `findNamedDatanodes`
  * @param isPermanent the datanodes will not return, so they must be decommissioned
  */
 export function checkDatanodesOkToStop(
@@ -43,8 +43,9 @@ export function checkDatanodesOkToStop(
   done: (verdict: OkToStopVerdict | Failure) => void,
 ): void {
   const all = blocks.datanodeReport('ALL');
-  const stopping = new Set(all.filter((datanode) => names.some((name) => datanode.isNamed(name))));
-  const knownDatanodes = names.filter((name) => all.some((datanode) => datanode.isNamed(name)));
+  const named = names.map((name) => findNamedDatanodes(name, all, (each) => each.registration));
+  const stopping = new Set(named.flat());
+  const knownDatanodes = names.filter((_, at) => named[at]!.length > 0);
   const reasons: string[] = [];
   if (names.length > 0 && !blocks.hasCheckedAllBlocks)
     reasons.push('The active namenode has not checked all blocks yet.');

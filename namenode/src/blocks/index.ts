@@ -10,7 +10,7 @@ export type {
   InternalBlockLocation,
   ReconstructionItem,
 } from './datanodes/datanode.js';
-export { DEFAULT_RACK, matchesDatanodeName } from './datanodes/datanode.js';
+export { DEFAULT_RACK, findNamedDatanodes } from './datanodes/datanode.js';
 export type { SlowPeerReport } from './datanodes/slow-peer-tracker.js';
 export type { ReaderLocation } from './datanodes/topology.js';
 export type { ReplicaDigestDispute } from './health/replica-digest-comparer.js';

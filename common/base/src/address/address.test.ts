@@ -1,6 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatAddress, isIpAddress, isLoopback, parseAddress, parseAuthority, requireAddress } from './index.js';
+import {
+  formatAddress,
+  intendedHost,
+  isIpAddress,
+  isLoopback,
+  parseAddress,
+  parseAuthority,
+  requireAddress,
+} from './index.js';
 
 test('an address is read back as it was written', () => {
   for (const host of ['name.example', '10.0.0.1', '::', '::1', '2001:db8::7', 'fe80::1%eth0']) {
@@ -46,4 +54,13 @@ test('equal addresses are parsed to equal texts', () => {
   assert.equal(hostOf('FE80:0::01%eth0'), 'fe80::1%eth0');
   assert.equal(hostOf('[::FFFF:7f00:1]'), '127.0.0.1');
   assert.equal(hostOf('Name:1'), 'Name');
+});
+
+test('a short and a fully qualified name mean the same host, unless that is ambiguous', () => {
+  const known = ['a.east', 'a.east', 'b', 'c.east', 'c.west', 'd', 'd.east', '10.0.0.1'];
+  assert.deepEqual(
+    ['a', 'A.EAST', 'b.east'].map((name) => intendedHost(name, known)),
+    ['a.east', 'a.east', 'b'],
+  );
+  for (const name of ['a.west', 'c', 'd', 'd.east', '10']) assert.equal(intendedHost(name, known), name);
 });

@@ -88,6 +88,21 @@ export function isIpAddress(host: string): boolean {
   return IPV4.test(host) || BARE_IPV6.test(host);
 }
 
+/** True if two hosts are equal, or if one is the short form of the other's fully qualified name. Case is ignored. */
+export function mayBeSameHost(first: string, second: string): boolean {
+  const [a, b] = [first.toLowerCase(), second.toLowerCase()];
+  const abbreviates = (short: string, full: string) =>
+    full.indexOf('.') === short.length && full.startsWith(short) && !isIpAddress(full);
+  return a === b || abbreviates(a, b) || abbreviates(b, a);
+}
+
+/** The host among `known` that a user means by `name`. If none or several {@link mayBeSameHost}, it is `name` itself. */
+export function intendedHost(name: string, known: readonly string[]): string {
+  if (known.includes(name)) return name;
+  const [only = name, ...others] = new Set(known.filter((host) => mayBeSameHost(host, name)));
+  return others.length === 0 ? only : name;
+}
+
 /** True for the addresses in 127.0.0.0/8 and for ::1. Names are not resolved. */
 export function isLoopback(host: string): boolean {
   return host === '::1' || (host.startsWith('127.') && IPV4.test(host));

@@ -1,4 +1,4 @@
-import { parseAuthority } from '@rfs/base/address';
+import { intendedHost, parseAuthority } from '@rfs/base/address';
 import type { BlockId, InodeId } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type {
@@ -76,13 +76,21 @@ const SCHEDULED_ROLL_MS = 600_000;
 const SECOND_REPORT_DELAY_MS = 60_000;
 const TYPE_COUNT = 7;
 
-/** True if `word` names a datanode by its host name or IP address, with or without the data transfer port. */
-export function matchesDatanodeName(
-  { hostName, ipAddr, xferPort }: Pick<DatanodeRegistration, 'hostName' | 'ipAddr' | 'xferPort'>,
+/** Those that `word` names by short or fully qualified host name or by IP address, with or without the data transfer port. */
+export function findNamedDatanodes<T>(
   word: string,
-): boolean {
-  const { host, port = xferPort } = parseAuthority(word) ?? { host: word };
-  return port === xferPort && (host === hostName || host === ipAddr);
+  all: readonly T[],
+  namesOf: (each: T) => Pick<DatanodeRegistration, 'hostName' | 'ipAddr' | 'xferPort'>,
+): T[] {
+  const { host: given = word, port } = parseAuthority(word) ?? {};
+  const host = intendedHost(
+    given,
+    all.map((each) => namesOf(each).hostName),
+  );
+  return all.filter((each) => {
+    const { hostName, ipAddr, xferPort } = namesOf(each);
+    return (port ?? xferPort) === xferPort && (host === hostName || host === ipAddr);
+  });
 }
 
 /** One registered datanode (DatanodeDescriptor). Sizes are totals over its storages at the last heartbeat. */
@@ -181,11 +189,6 @@ export class Datanode {
   /** True for an rfs datanode, which lists its repair tasks in heartbeats, and takes part in pulls. */
   get isRfs(): boolean {
     return this.registration.pulls === true;
-  }
-
-  /** See {@link matchesDatanodeName}. */
-  isNamed(word: string): boolean {
-    return matchesDatanodeName(this.registration, word);
   }
 
   /** True when the datanode is alive, and is neither decommissioning nor in maintenance. */

@@ -1,5 +1,6 @@
 import { httpSchemeOf, namenodeOptions as options } from '@rfs/base/config';
 import { checkDatanodesOkToStop, explainUserAccess, filterVisiblePaths } from '../../admin/index.js';
+import { findNamedDatanodes } from '../../blocks/index.js';
 import { ChangeFeedReader, internalCallContext } from '../../clients/index.js';
 import { describeRaftGroup } from '../../consensus/peers/index.js';
 import { checkNotExcluded } from '../../datanodes/index.js';
@@ -54,7 +55,9 @@ function clusterOptions({ env, core, running }: Namenode) {
     federation: federation.view,
     datanodes: {
       addressesOf: (word) =>
-        core.blocks.datanodeReport('ALL').flatMap((each) => (each.isNamed(word) ? [each.name] : [])),
+        findNamedDatanodes(word, core.blocks.datanodeReport('ALL'), (each) => each.registration).map(
+          ({ name }) => name,
+        ),
       set: (names, action, who) => adminStates.set(names, action, who),
       checkNotExcluded: (name) => checkNotExcluded(running.hosts, name),
     },

@@ -1,4 +1,4 @@
-import { parseAddress } from '@rfs/base/address';
+import { intendedHost, parseAddress } from '@rfs/base/address';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { superuserRefusal } from '@rfs/protocol/exceptions';
 import { Type } from '@sinclair/typebox';
@@ -76,8 +76,9 @@ export function checkMembersOkToStop(
   names: readonly string[],
   isPermanent: boolean,
 ): OkToStopVerdict {
+  const hosts = members.flatMap(({ member }) => parseAddress(member.rpc)?.host ?? []);
   const isNamed = ({ member }: MemberStateProto, name: string) =>
-    [member.name, member.rpc, parseAddress(member.rpc)?.host].includes(name);
+    [member.name, member.rpc].includes(name) || parseAddress(member.rpc)?.host === intendedHost(name, hosts);
   const stopping = members.filter((each) => names.some((name) => isNamed(each, name)));
   const knownNamenodes = names.filter((name) => members.some((each) => isNamed(each, name)));
   const verdict = (reasons: string[]): OkToStopVerdict => ({ reasons, files: [], knownDatanodes: [], knownNamenodes });
