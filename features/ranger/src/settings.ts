@@ -47,13 +47,6 @@ export const rangerOptions = {
       "A file whose xasecure.policymgr.clientssl.truststore has the CA of Ranger Admin's HTTPS. By default it is that " +
       'of ssl.client.truststore.location.',
   }),
-  credentialFilePassword: defineOption({
-    key: 'rfs.ranger.credential-file.password',
-    variable: 'HADOOP_CREDSTORE_PASSWORD',
-    type: types.stringSetting(),
-    default: 'none',
-    help: 'The password of the file in xasecure.policymgr.clientssl.truststore.credential.file.',
-  }),
   rangerPollMs: defineOption({
     key: 'ranger.plugin.hdfs.policy.pollIntervalMs',
     type: types.durationSetting('ms', 10),

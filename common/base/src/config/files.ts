@@ -2,6 +2,9 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ConfigError } from './errors.js';
 import { parseHadoopXml, type XmlProperty } from './hadoop-xml.js';
+import { credentialProviderOptions } from './options/security/credential-providers.js';
+
+const { credentialProviders, sslClientProviders, sslServerProviders } = credentialProviderOptions;
 
 /** The deepest allowed nesting of files that include each other. Deeper nesting is surely a mistake. */
 const DEEPEST_INCLUDE = 8;
@@ -22,8 +25,11 @@ export function readConfigDirectory(directory: string, isDaemon = false): readon
       .map((name) => join(directory, name))
       .filter((path) => existsSync(path))
       .flatMap((path) => readConfigFile(path));
+  // Hadoop loads each SSL file as a configuration of its own, so it has its own credential providers.
+  const readSsl = (name: string, providersKey: string): XmlProperty[] =>
+    read(name).map((each) => (each.name === credentialProviders.key ? { ...each, name: providersKey } : each));
   const policy = read('hadoop-policy.xml');
-  const site = read('ssl-client.xml', 'core-site.xml', 'hdfs-site.xml');
+  const site = [...readSsl('ssl-client.xml', sslClientProviders.key), ...read('core-site.xml', 'hdfs-site.xml')];
   if (!isDaemon) return [...policy, ...site];
   // Ranger's plugin reads three general files, and then three for its service (RangerPluginConfig).
   const readRanger = (prefix: string) =>
@@ -31,7 +37,7 @@ export function readConfigDirectory(directory: string, isDaemon = false): readon
   const ranger = readRanger('ranger-hdfs');
   const service = [...ranger, ...site].findLast(({ name }) => name === 'ranger.plugin.hdfs.service.name');
   const ofService = service === undefined ? [] : readRanger(`ranger-hdfs-${service.value.trim()}`);
-  return [...policy, ...read('ssl-server.xml'), ...ranger, ...ofService, ...site];
+  return [...policy, ...readSsl('ssl-server.xml', sslServerProviders.key), ...ranger, ...ofService, ...site];
 }
 
 /**

@@ -21,6 +21,7 @@ export { flightOptions } from './options/flight.js';
 export { namenodeConfigRules, namenodeOptions } from './options/namenode.js';
 export { s3Options } from './options/s3.js';
 export { accessPolicyOptions } from './options/security/access-policies.js';
+export { credentialProviderOptions } from './options/security/credential-providers.js';
 export { KMS_URI_PATTERN } from './options/security/encryption.js';
 export {
   httpSchemeOf,

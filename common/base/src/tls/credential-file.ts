@@ -14,11 +14,11 @@ const MD5_BYTES = 16;
 const MAX_ROUNDS = 5_000_000;
 
 /**
- * Reads one password from a credential file. Throws an Error that says what is wrong.
+ * Reads one password from a credential file; undefined if it has no such alias. Throws an Error that says what is wrong.
  * @param provider such as `jceks://file/etc/ranger/cred.jceks`
  * @param password that of the file itself
  */
-export function readHadoopCredential(provider: string, alias: string, password: string): string {
+export function readHadoopCredential(provider: string, alias: string, password: string): string | undefined {
   const [, path] = /^(?:local)?jceks:\/\/file(\/.*)$/.exec(provider) ?? [];
   if (path === undefined) throw new Error('only a local JCEKS file is supported, as in jceks://file/PATH');
   const file = readFileSync(decodeURIComponent(path));
@@ -35,7 +35,7 @@ export function readHadoopCredential(provider: string, alias: string, password: 
     const { key } = readJavaObject(new ByteReader(unseal(sealed, password)));
     if (Buffer.isBuffer(key)) return key.toString();
   }
-  throw new Error(`it has no password with the alias ${alias}`);
+  return undefined;
 }
 
 /** Decrypts a SealedObject. Each half of the salt is hashed into one half of the key and the IV. */

@@ -5,6 +5,7 @@ import { type Config, ConfigError, httpsOptions } from '../config/index.js';
 import { httpRequest, httpsAgent } from '../network/index.js';
 import type { CertificateWatcher } from './certificate-watcher.js';
 import { isIssuedBy } from './issuers.js';
+import { passwordOf } from './passwords.js';
 import { ReplaceableFiles } from './replaceable-files.js';
 import { trustedCertificatesOf } from './trust-store.js';
 
@@ -71,10 +72,9 @@ const TRUSTSTORE = httpsOptions.truststore;
 function openTrustStore(config: Config): ReplaceableFiles<string[]> | undefined {
   const path = config.get(TRUSTSTORE);
   if (path === undefined) return undefined;
+  const password = passwordOf(config, httpsOptions.truststorePassword, httpsOptions.sslClientProviders);
   try {
-    return new ReplaceableFiles([path], ([file]) =>
-      trustedCertificatesOf(file as Buffer, config.get(httpsOptions.truststorePassword)),
-    );
+    return new ReplaceableFiles([path], ([file]) => trustedCertificatesOf(file as Buffer, password));
   } catch (error) {
     throw ConfigError.ofSource(`${path} (${TRUSTSTORE.key})`, (error as Error).message);
   }

@@ -15,4 +15,5 @@ export {
 export { HttpConnections } from './http-connections.js';
 export { findAuthority, isIssuedBy } from './issuers.js';
 export { encodeJksTrustStore } from './jks.js';
+export { passwordOf } from './passwords.js';
 export { trustedCertificatesOf } from './trust-store.js';

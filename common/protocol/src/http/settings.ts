@@ -11,7 +11,7 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { systemClock } from '@rfs/base/system';
-import { CertificateWatcher, clusterCertificate, HttpConnections } from '@rfs/base/tls';
+import { CertificateWatcher, clusterCertificate, HttpConnections, passwordOf } from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
 import type { Identity } from '../service/index.js';
 import type { TokenAuthority, TokenRevocations } from '../tokens/index.js';
@@ -120,8 +120,8 @@ export function serverCertificate(config: Config): CertificateWatcher {
   return new CertificateWatcher(
     files,
     systemClock,
-    config.get(options.keystorePassword),
-    config.get(options.keystoreKeyPassword),
+    passwordOf(config, options.keystorePassword, httpsOptions.sslServerProviders),
+    passwordOf(config, options.keystoreKeyPassword, httpsOptions.sslServerProviders),
   );
 }
 

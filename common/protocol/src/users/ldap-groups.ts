@@ -1,11 +1,17 @@
 import { readFileSync } from 'node:fs';
 import type { connect } from 'node:net';
 import type { connect as connectSecurely } from 'node:tls';
-import { type Config, ConfigError, type Option, userAndGroupOptions as options } from '@rfs/base/config';
+import {
+  type Config,
+  ConfigError,
+  credentialProviderOptions,
+  type Option,
+  userAndGroupOptions as options,
+} from '@rfs/base/config';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { connectTcp, connectTls } from '@rfs/base/network';
-import { trustedCertificatesOf } from '@rfs/base/tls';
+import { passwordOf, trustedCertificatesOf } from '@rfs/base/tls';
 import type { Entry } from 'ldapts';
 import { failure } from '../exceptions/index.js';
 import { type GroupLookup, limitConcurrentLookups } from './group-lookup.js';
@@ -26,8 +32,16 @@ function readFileOf<T>(config: Config, setting: Option<string | undefined>, read
 
 const passwordIn = (file: Buffer): string => String(file).trim();
 
+/** Empty without a bind user. Throws ConfigError. */
 function bindPassword(config: Config): string {
-  return config.get(options.ldapBindPassword) ?? readFileOf(config, options.ldapBindPasswordFile, passwordIn) ?? '';
+  const { ldapBindUser, ldapBindPassword, ldapBindPasswordFile } = options;
+  if (!config.get(ldapBindUser)) return '';
+  const password =
+    passwordOf(config, ldapBindPassword, credentialProviderOptions.credentialProviders) ??
+    readFileOf(config, ldapBindPasswordFile, passwordIn);
+  if (password) return password;
+  // Servers take a name without a password as an anonymous login (RFC 4513).
+  throw ConfigError.ofSource(ldapBindUser.key, `its password is missing or empty; set ${ldapBindPasswordFile.key}`);
 }
 
 function trustedAuthorities(config: Config): string[] | undefined {
@@ -62,11 +76,7 @@ async function request(config: Config, address: string, user: string): Promise<s
     return (await client.search(base, { filter, attributes, paged: { pageSize: 500 } })).searchEntries.map(entryOf);
   };
   try {
-    const bindUser = config.get(options.ldapBindUser) ?? '';
-    const password = bindUser === '' ? '' : bindPassword(config);
-    // Servers take a name without a password as an anonymous login (RFC 4513).
-    if (bindUser !== '' && password === '') throw new Error(`${options.ldapBindPasswordFile.key} names an empty file`);
-    await client.bind(bindUser, password);
+    await client.bind(config.get(options.ldapBindUser) ?? '', bindPassword(config));
     return await new LdapGroupSearch(config, search).groupsOf(user);
   } finally {
     await Promise.allSettled([client.unbind()]);

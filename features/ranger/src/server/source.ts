@@ -52,12 +52,14 @@ function trustOf(config: Config): Config {
     [truststore.key]: setting(TRUST_STORE),
     [truststorePassword.key]: provider === '' ? setting(`${TRUST_STORE}.password`) : passwordIn(provider, config),
   };
-  return loadConfig({ truststore, truststorePassword }, { properties });
+  return loadConfig(httpsOptions, { properties });
 }
 
 function passwordIn(provider: string, config: Config): string {
   try {
-    return readHadoopCredential(provider, TRUST_STORE_ALIAS, config.get(options.credentialFilePassword));
+    const password = readHadoopCredential(provider, TRUST_STORE_ALIAS, config.get(httpsOptions.credentialFilePassword));
+    if (password === undefined) throw new Error(`it has no password with the alias ${TRUST_STORE_ALIAS}`);
+    return password;
   } catch (error) {
     throw ConfigError.ofSource(
       `${provider} (${TRUST_STORE}.credential.file)`,

@@ -136,7 +136,7 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
     'rfs cannot load Java classes.',
     `dfs.namenode.plugins dfs.datanode.plugins dfs.datanode.fsdataset.* dfs.namenode.edits.journal-plugin*
     fs.getspaceused.classname hadoop.http.filter.initializers dfs.datanode.httpserver.filter.handlers
-    hadoop.security.impersonation.provider.class
+    hadoop.security.impersonation.provider.class dfs.namenode.authorization.provider.class
     dfs.namenode.inode.attributes.provider.class dfs.namenode.inode.attributes.provider.bypass.users`,
   ),
   group(
@@ -179,8 +179,13 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   ),
   group(
     'missing',
-    "rfs does not read passwords from Hadoop's credential providers, and binds to LDAP with one user and no client certificate.",
-    `hadoop.security.cred* hadoop.security.group.mapping.ldap.bind.* hadoop.security.group.mapping.ldap.ssl.keystore*
+    'The password of credential files comes from HADOOP_CREDSTORE_PASSWORD, and a password that they lack from the settings.',
+    'hadoop.security.credstore.* hadoop.security.credential.clear-text-fallback',
+  ),
+  group(
+    'missing',
+    'rfs binds to LDAP with one user and no client certificate.',
+    `hadoop.security.group.mapping.ldap.bind.* hadoop.security.group.mapping.ldap.ssl.keystore*
     hadoop.security.group.mapping.ldap.conversion.rule`,
   ),
   group(

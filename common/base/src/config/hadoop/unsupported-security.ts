@@ -96,6 +96,13 @@ export const UNSUPPORTED_SECURITY_SETTINGS: readonly UnsupportedSecuritySetting[
     reason: 'only hadoop.proxyuser.* determines which users can impersonate others',
   },
   {
+    key: 'dfs.namenode.authorization.provider.class',
+    harmless: /\.DefaultAuthorizationProvider$/,
+    isOfNamenodes: true,
+    reason:
+      "rfs runs no Java plugins, such as Sentry's; replace its grants with ACLs or Ranger policies, and remove this setting",
+  },
+  {
     key: 'dfs.block.placement.ec.classname',
     harmless:
       /^org\.apache\.hadoop\.hdfs\.server\.blockmanagement\.(BlockPlacementPolicy(Default|RackFaultTolerant)|AvailableSpace\w+)$/,

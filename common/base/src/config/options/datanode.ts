@@ -20,7 +20,7 @@ import { dataPortConfigRules, dataPortSecurityOptions } from './security/data-tr
 import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
 import { ldapConfigRule } from './security/ldap.js';
 import { portProtectionOptions } from './security/port-protection.js';
-import { securityConsistencyRules } from './security/security-consistency.js';
+import { securityConsistencyRules, unprivilegedDataPortRule } from './security/security-consistency.js';
 import { userAndGroupOptions } from './security/users.js';
 import { webOptions } from './web.js';
 
@@ -458,6 +458,7 @@ export const datanodeConfigRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
   ...securityConsistencyRules,
   ...dataPortConfigRules,
+  unprivilegedDataPortRule(datanodeOptions.dataAddress),
   ldapConfigRule,
   {
     options: [datanodeOptions.dataDirs],

@@ -8,7 +8,7 @@ export const accessPolicyOptions = {
   rangerAuthorizer: defineOptionalOption({
     key: 'dfs.namenode.inode.attributes.provider.class',
     type: {
-      expects: `${AUTHORIZER}, because rfs runs no Java plugins and implements only the rules of this one`,
+      expects: `${AUTHORIZER}, because rfs runs no Java plugins, such as Sentry's, and implements only the rules of this one`,
       parse: (name) => (name === AUTHORIZER ? name : undefined),
     },
     help: `With ${AUTHORIZER}, the policies of Ranger Admin apply.`,

@@ -11,6 +11,7 @@ import {
   urlSetting,
 } from '../../option-types.js';
 import { isSecure } from '../../secure.js';
+import { credentialProviderOptions } from './credential-providers.js';
 import { securityOptions } from './security.js';
 
 /** Settings of HTTPS that clients and daemons read. */
@@ -39,6 +40,7 @@ export const httpsOptions = {
     type: stringSetting(),
     help: 'The password of the truststore, if it is PKCS12.',
   }),
+  ...credentialProviderOptions,
 };
 
 /** The scheme that commands and daemons use to reach a daemon (DFSUtil.getHttpClientScheme). */

@@ -8,6 +8,7 @@ import {
   stringSetting,
   timeoutSetting,
 } from '../../option-types.js';
+import { credentialProviderOptions } from './credential-providers.js';
 
 /** The value of hadoop.security.group.mapping for groups from LDAP. */
 export const LDAP_GROUP_MAPPING_CLASS = 'org.apache.hadoop.security.LdapGroupsMapping';
@@ -164,7 +165,10 @@ export const ldapConfigRule: ConfigRule = {
     const other = OTHER_LOGINS.find((key) => config.raw(key)?.trim());
     if (other !== undefined)
       return `rfs does not support ${other}; use ${ldapBindUser.key} and ${ldapBindPasswordFile.key}`;
-    const hasPassword = config.get(ldapBindPassword) ?? config.get(ldapBindPasswordFile);
+    const hasPassword =
+      config.get(ldapBindPassword) ??
+      config.get(ldapBindPasswordFile) ??
+      config.get(credentialProviderOptions.credentialProviders);
     return config.get(ldapBindUser) && !hasPassword ? `set ${ldapBindPasswordFile.key} too` : undefined;
   },
 };

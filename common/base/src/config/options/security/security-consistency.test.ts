@@ -45,3 +45,29 @@ test('an insecure namenode cannot be configured to put a SASL protection level i
   const sources = { properties: { 'dfs.namenode.send.qop.enabled': 'true' }, system: { 'user.name': 'u' } };
   assert.throws(() => loadConfig(namenodeOptions, sources, namenodeConfigRules), /set hadoop.security.authentication/);
 });
+
+test("a datanode refuses a data port on which Hadoop's clients would skip SASL", () => {
+  const load = (port: number, encrypts: boolean) => {
+    const properties = {
+      ...CLOSED,
+      'hadoop.security.authentication': 'kerberos',
+      'dfs.data.transfer.protection': 'authentication',
+      'dfs.encrypt.data.transfer': `${encrypts}`,
+      'dfs.datanode.address': `0.0.0.0:${port}`,
+    };
+    loadConfig(datanodeOptions, { properties, system: { 'user.name': 'u' } }, datanodeConfigRules);
+  };
+  assert.throws(() => load(1023, false), /privileged port/);
+  load(1023, true);
+  for (const port of [0, 1024]) load(port, false);
+});
+
+test("a namenode refuses Sentry's plugins for CDH 5 and 6", () => {
+  for (const [key, name] of [
+    ['dfs.namenode.authorization.provider.class', 'SentryAuthorizationProvider'],
+    ['dfs.namenode.inode.attributes.provider.class', 'SentryINodeAttributesProvider'],
+  ] as const) {
+    const sources = { properties: { [key]: `org.apache.sentry.hdfs.${name}` }, system: { 'user.name': 'u' } };
+    assert.throws(() => loadConfig(namenodeOptions, sources, namenodeConfigRules), /such as Sentry's/);
+  }
+});

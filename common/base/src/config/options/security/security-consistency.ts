@@ -1,3 +1,4 @@
+import type { Address } from '../../../address/index.js';
 import type { Config, ConfigRule } from '../../config.js';
 import type { Option } from '../../option.js';
 import { isSecure } from '../../secure.js';
@@ -54,3 +55,17 @@ export const securityConsistencyRules: readonly ConfigRule[] = [
     `tokens and cookies would cross the network in plain text: set ${httpPolicy.key} to HTTPS_ONLY`,
   ),
 ];
+
+const FIRST_UNPRIVILEGED_PORT = 1024;
+
+/** Hadoop's client trusts a privileged data port, unless the cluster encrypts (SaslDataTransferClient.send). */
+export function unprivilegedDataPortRule(dataAddress: Option<Address>): ConfigRule {
+  return whenClosed(
+    [dataAddress],
+    (config) => {
+      const { port } = config.get(dataAddress);
+      return port === 0 || port >= FIRST_UNPRIVILEGED_PORT || config.get(encryptDataTransfer);
+    },
+    `Hadoop's clients skip SASL on a privileged port, and would be refused: set ${dataAddress.key} to a port of at least ${FIRST_UNPRIVILEGED_PORT}`,
+  );
+}

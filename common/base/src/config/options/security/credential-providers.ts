@@ -1,0 +1,29 @@
+import { defineOption, defineOptionalOption } from '../../option.js';
+import { listSetting, stringSetting } from '../../option-types.js';
+
+const KEY = 'hadoop.security.credential.provider.path';
+
+const providersOfSslFile = (side: 'server' | 'client') =>
+  defineOptionalOption({
+    key: `rfs.ssl.${side}.credential.provider.path`,
+    type: listSetting(),
+    help: `Credential files with the passwords ssl.${side}.*. In ssl-${side}.xml, ${KEY} sets this too.`,
+  });
+
+/** Where passwords are looked up before the settings (Configuration.getPassword). */
+export const credentialProviderOptions = {
+  credentialProviders: defineOptionalOption({
+    key: KEY,
+    type: listSetting(),
+    help: 'Credential files with the LDAP bind password, as jceks://file/PATH or localjceks://file/PATH.',
+  }),
+  sslServerProviders: providersOfSslFile('server'),
+  sslClientProviders: providersOfSslFile('client'),
+  credentialFilePassword: defineOption({
+    key: 'rfs.credential-file.password',
+    variable: 'HADOOP_CREDSTORE_PASSWORD',
+    type: stringSetting(),
+    default: 'none',
+    help: "The password of all credential files, including that of Ranger's plugin.",
+  }),
+};

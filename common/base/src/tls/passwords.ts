@@ -1,0 +1,32 @@
+import { type Config, ConfigError, credentialProviderOptions, type Option } from '../config/index.js';
+import { readHadoopCredential } from './credential-file.js';
+
+/** PERF: the decryption of one password blocks the thread for about half a second. */
+const decrypted = new WeakMap<Config, Map<string, string>>();
+
+/**
+ * The password from the first credential provider that has the key of `setting` as an alias, or else the value of
+ * `setting` (Configuration.getPassword). Throws ConfigError if a provider cannot be read.
+ */
+export function passwordOf(
+  config: Config,
+  setting: Option<string | undefined>,
+  providers: Option<readonly string[] | undefined>,
+): string | undefined {
+  const known = decrypted.get(config) ?? new Map<string, string>();
+  decrypted.set(config, known);
+  const filePassword = config.get(credentialProviderOptions.credentialFilePassword);
+  for (const provider of config.get(providers) ?? []) {
+    if (known.has(setting.key)) break;
+    try {
+      const password = readHadoopCredential(provider, setting.key, filePassword);
+      if (password !== undefined) known.set(setting.key, password);
+    } catch (error) {
+      throw ConfigError.ofSource(
+        config.sourceOf(providers),
+        `${setting.key} cannot be read from the credential provider ${provider}: ${(error as Error).message}. Correct or remove this provider`,
+      );
+    }
+  }
+  return known.get(setting.key) ?? config.get(setting);
+}
