@@ -23,7 +23,7 @@ export const migrationFeature: Feature = {
       instead: async (invocation) => (await import('./command/export.js')).exportToApacheCommand(invocation),
     },
     force: { needs: 'export', help: 'proceed even if Apache HDFS may lose files or be unable to read them' },
-    'dry-run': { needs: 'export', help: 'only report what would be lost' },
+    'dry-run': { needs: 'export', help: 'only rehearse the export, and report what would be lost' },
     json: { needs: 'export', help: 'print the report as JSON' },
     layout: {
       needs: 'export',

@@ -34,7 +34,7 @@ export {
   withStoppedNamenode,
 } from './offline/stopped-node.js';
 export { UnpackedBackup } from './offline/unpacked-backup.js';
-export { rpcAddress } from './ports/addresses.js';
+export { httpAddress, memberPortAddress, rpcAddress, serviceRpcAddress } from './ports/addresses.js';
 export { Services } from './services.js';
 export {
   CUTOVER_MARKER,

@@ -85,7 +85,7 @@ async function startMember(
     replicator.start(() => undefined);
     await leads;
   }
-  const rpc = await openRpcServer(config, env, core, running, lifecycle);
+  const rpc = await openRpcServer(config, env, core, running, lifecycle).catch(giveUp);
   const member = await openPeerServer(
     config,
     env,
@@ -100,7 +100,7 @@ async function startMember(
     },
     lifecycle,
   );
-  const http = await openHttpServer({ config, env, core, running, rpc }, features, lifecycle);
+  const http = await openHttpServer({ config, env, core, running, rpc }, features, lifecycle).catch(giveUp);
   const ports = { rpc: rpc.port, http: http.port, member };
   const joining = startRaftGroupJoiner(config, env, core, ports, lifecycle);
   if (!servesAlone) {

@@ -4,7 +4,9 @@ import { settingsOfFeatures } from '@rfs/cli/contract';
 import { createSystemRuntime, explainStartFailure, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
 import { checkMigration } from '../cutover/index.js';
 import { createThrottledProgress } from './import.js';
+import { rehearseStart } from './rehearsal.js';
 import { formatCheckReport, isReadyToMigrate, type SettingFinding } from './report.js';
+import { findVendorIssues } from './vendor-cluster.js';
 
 const CHECK = {
   name: 'adopt',
@@ -12,7 +14,7 @@ const CHECK = {
   usage: `$0 --check [options]
 
 A dry run of the migration and of a rollback, while Apache runs. It imports the image and the edits into a temporary store in the
-first name directory, and changes nothing else. It reports what the migration needs, and what rfs keeps, ignores or refuses, with
+first name directory, rehearses the namenode's start on free ports, and changes nothing else. It reports what the migration needs, and what rfs keeps, ignores or refuses, with
 all refused paths. The exit code is 1 if something is refused. Run it on the first namenode, as its user and with its settings.`,
 };
 
@@ -29,9 +31,14 @@ export const adoptCheckCommand: Command = {
     const env = await createSystemRuntime(config, 'namenode', context.features);
     try {
       const progress = createThrottledProgress(env.clock, (text) => terminal.err(`${text}\n`));
+      // A namenode does not get as far as its start with settings that it refuses.
+      const isValid = settings.rules.every(({ check }) => check(config) === undefined);
+      const rehearse = () => rehearseStart(config, env, context.features, 'running');
+      const result = await checkMigration(config, env, progress, isValid ? rehearse : undefined);
+      const ofSettings = settingsOf(config, context.features);
       const report = {
-        ...(await checkMigration(config, env, progress)),
-        settings: settingsOf(config, context.features),
+        ...result,
+        settings: [...ofSettings, ...findVendorIssues(config, env.disk, result.image.layoutVersion, ofSettings)],
       };
       const json = JSON.stringify({ isReady: isReadyToMigrate(report), ...report });
       terminal.out(`${switches.has('json') ? json : formatCheckReport(report)}\n`);

@@ -3,6 +3,7 @@ import { formatThousands } from '@rfs/base/text';
 import type { Command, NamenodeInvocation } from '@rfs/cli/contract';
 import { createSystemRuntime, explainStartFailure, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
 import { type ImportProgress, prepareAdoption, runCutover } from '../cutover/index.js';
+import { rehearseStart } from './rehearsal.js';
 
 const PROGRESS_INTERVAL_MS = 2000;
 
@@ -44,12 +45,12 @@ export const adoptPrepareCommand: Command = {
 };
 
 /** What `rfs namenode --adopt` does before it starts the namenode. The progress goes to the log. */
-export function adoptBeforeStart({ config, env }: NamenodeInvocation): Promise<void> {
+export function adoptBeforeStart({ config, env, features }: NamenodeInvocation): Promise<void> {
   const report = createThrottledProgress(env.clock, (text) => {
     env.log.info(text);
     env.flush();
   });
-  return runCutover(config, env, report);
+  return runCutover(config, env, report, () => rehearseStart(config, env, features, 'stopped'));
 }
 
 export function createThrottledProgress(

@@ -4,9 +4,11 @@ import { formatTableLines, formatWithBinaryPrefix } from '@rfs/cli/text';
 import { formatLayoutVersion } from '@rfs/protocol/layout-versions';
 import type { CheckedImage, FindingDisposition, MigrationCheckResult } from '../cutover/index.js';
 
+type Fate = FindingDisposition | 'warning';
+
 /** An Apache setting that rfs does not support unchanged. */
 export interface SettingFinding {
-  readonly fate: FindingDisposition;
+  readonly fate: Fate;
   readonly keys: readonly string[];
   readonly why: string;
 }
@@ -19,8 +21,9 @@ export interface MigrationCheckReport extends MigrationCheckResult {
 const LINE_CHARS = 100;
 /** The number of example paths in the text report for a non-blocking finding. The JSON report lists all paths. */
 const EXAMPLES = 3;
-const TITLES: Readonly<Record<FindingDisposition, string>> = {
+const TITLES: Readonly<Record<Fate, string>> = {
   refused: 'Refused: change this before the migration',
+  warning: 'Warnings',
   ignored: 'Ignored',
   kept: 'Kept, with a difference',
 };
@@ -41,7 +44,7 @@ export function formatCheckReport(report: MigrationCheckReport): string {
     ],
     ['Kept unchanged', ...indented(contentLines(image))],
     ['The migration needs about', ...indented(needLines(report))],
-    ...(Object.keys(TITLES) as FindingDisposition[]).map((fate) => findingLines(report, fate)),
+    ...(Object.keys(TITLES) as Fate[]).map((fate) => findingLines(report, fate)),
     rollbackLines(report),
     verdictLines(report),
   ];
@@ -84,7 +87,7 @@ function needLines({ image: { needs, directory, freeDiskBytes }, dryRun }: Migra
   ]);
 }
 
-function findingLines({ findings, settings, refusals }: MigrationCheckReport, fate: FindingDisposition): string[] {
+function findingLines({ findings, settings, refusals }: MigrationCheckReport, fate: Fate): string[] {
   const ofNamespace = findings
     .filter((finding) => finding.fate === fate)
     .flatMap(({ count, what, paths, advice }) => {

@@ -34,6 +34,7 @@ import {
   type ApacheStorage,
   checkApacheStopped,
   checkMigratable,
+  checkWritable,
   editsAfter,
   fenceApache,
   isFenced,
@@ -64,8 +65,14 @@ export function prepareAdoption(config: Config, system: OfflineCommandEnv, repor
  * `rfs namenode --adopt`, the cutover: takes the filesystem over from Apache's stopped namenodes. Afterwards this namenode starts
  * as the only member of its group. It does nothing if that has happened before, or if this namenode is one that joins. After any
  * failure it can be run again, or aborted. Throws StartRefused.
+ * @param rehearseStart rejects if the namenode could not start afterwards
  */
-export function runCutover(config: Config, system: OfflineCommandEnv, report: Report): Promise<void> {
+export function runCutover(
+  config: Config,
+  system: OfflineCommandEnv,
+  report: Report,
+  rehearseStart?: () => Promise<void>,
+): Promise<void> {
   return withNamenodeLogin(config, system, async (env, lifecycle) => {
     const { disk, log } = env;
     const interrupted = interruptedDirectories(config, env);
@@ -81,6 +88,8 @@ export function runCutover(config: Config, system: OfflineCommandEnv, report: Re
     const directories = await lockNameDirectories(config, env, lifecycle);
     if (!isResumed) await checkNobodyHasAdopted(storage, env);
     await checkMigratable(storage);
+    await checkWritable(storage);
+    await rehearseStart?.();
     await removeDryRunLeftovers(storage);
     const target = await openRemoteImportStore(storage, env, lifecycle, isResumed);
     const prepared = await PreparedStore.open(storage, env, lifecycle, { report });

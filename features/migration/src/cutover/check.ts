@@ -10,6 +10,7 @@ import {
   type ApacheStorage,
   checkJournalNodesRespond,
   checkMigratable,
+  checkWritable,
   newestImage,
   openApacheStorage,
 } from '../apache/storage/index.js';
@@ -81,11 +82,13 @@ const READ_ATTEMPTS = 5;
 /**
  * Runs all validations of a migration and a rollback while Apache may run, and leaves nothing behind. Throws StartRefused only if
  * there is no image that can be read.
+ * @param rehearseStart rejects if the namenode could not start after a cutover
  */
 export function checkMigration(
   config: Config,
   system: OfflineCommandEnv,
   report: (progress: ImportProgress) => void,
+  rehearseStart?: () => Promise<void>,
 ): Promise<MigrationCheckResult> {
   return withNamenodeLogin(config, system, async (env, lifecycle) => {
     const storage = await openApacheStorage(config);
@@ -104,6 +107,8 @@ export function checkMigration(
     await attempt(() => checkIsImportingNamenode(config));
     await attempt(() => checkNotMigrated(storage, env));
     await attempt(() => checkMigratable(storage));
+    await attempt(() => checkWritable(storage));
+    await attempt(() => rehearseStart?.());
     await attempt(() => checkJournalNodesRespond(storage, env));
     await attempt(() => checkRemoteStore(config, env, lifecycle));
     const dryRun = await attempt(async () => {

@@ -30,7 +30,7 @@ const NOT_IN_SAFE_MODE: RollbackObstacle = {
 export interface RollbackExportOptions {
   /** Continues although files may be lost or unreadable, or another namenode has exported. */
   readonly force: boolean;
-  /** Only reports, and neither writes an image nor fences rfs. */
+  /** Tries all that it can without saving an image or fencing rfs. */
   readonly dryRun?: boolean;
   /** By default the layout that was imported, or else the newest. */
   readonly layout?: number | undefined;
@@ -54,9 +54,8 @@ export async function exportToApache(
   { force, dryRun, layout: asked }: RollbackExportOptions,
   report: (report: RollbackExportReport) => void,
 ): Promise<SavedImage | undefined> {
-  const { checkHandBackToApache, checkOneNameservice, findRollbackObstacles, handBackToApache } = await import(
-    '../export/index.js'
-  );
+  const { checkHandBackToApache, checkOneNameservice, findRollbackObstacles, handBackToApache, rehearseImage } =
+    await import('../export/index.js');
   const lifecycle = new Lifecycle(system.clock, system.log, config.get(options.closeTimeoutMs));
   try {
     const directories = await openExistingNameDirectories(config, system, lifecycle);
@@ -89,13 +88,16 @@ export async function exportToApache(
     const env = { ...system, ...logInDaemon(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
     const marker = join(directories.first, NODE_METADATA_FILES.exported);
     await checkHandBackToApache(config, env, namespace, force || env.disk.exists(marker));
-    if (dryRun) return undefined;
     const keyIntervalMs = config.get(options.tokenKeyIntervalMs);
     const signer = new TokenSigner(
       openClusterSecret(config, directories.first, false),
       { keyIntervalMs },
       namespace.tree,
     );
+    if (dryRun) {
+      await rehearseImage(config, namespace, { ...target, signer });
+      return undefined;
+    }
     return await handBackToApache(config, env, namespace, { ...target, signer }, () => {
       writePrivateFile(marker, 'Apache HDFS has this file system again.\n');
       directories.copyFiles();

@@ -5,6 +5,8 @@ import {
   apacheStorageLocationsOf,
   checkMaySaveImage,
   checkNotAlreadyExported,
+  checkSpaceForImage,
+  checkWritable,
   saveImage,
   unfenceApache,
 } from '../apache/storage/index.js';
@@ -17,7 +19,8 @@ export interface SavedImage extends WrittenImageInfo {
 }
 
 /**
- * Throws StartRefused if `handBackToApache` would overwrite newer changes, or could not reach a journal node. Changes nothing.
+ * Throws StartRefused if `handBackToApache` would overwrite newer changes, or could not reach a directory or a journal node.
+ * Changes nothing.
  * @param mayRepeat an earlier export is no obstacle, unless Apache has run since
  */
 export async function checkHandBackToApache(
@@ -27,12 +30,23 @@ export async function checkHandBackToApache(
   mayRepeat: boolean,
 ): Promise<void> {
   const locations = apacheStorageLocationsOf(config);
+  await checkWritable(locations);
   await checkMaySaveImage(locations, identity, state.appliedIndex, env);
   // Only a cutover fences the shared edits.
   const trial = readMigrationTrial(tree.store);
   if (trial === undefined) return;
   const version = { ...identity, cTime: identity.cTime ?? 0, layoutVersion: trial.layoutVersion };
   await checkNotAlreadyExported({ ...locations, version }, state.appliedIndex, env, mayRepeat);
+}
+
+/** Encodes the image of `handBackToApache` without keeping it. Throws StartRefused if it would not fit. */
+export function rehearseImage(
+  config: Config,
+  namespace: ReadOnlyNamespace,
+  options: Omit<ImageWriteOptions, 'txid'>,
+): Promise<void> {
+  const { sizeBytes } = writeImageFiles([], namespace, { ...options, txid: namespace.state.appliedIndex });
+  return checkSpaceForImage(apacheStorageLocationsOf(config), sizeBytes);
 }
 
 /**

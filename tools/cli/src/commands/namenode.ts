@@ -62,7 +62,7 @@ async function runMember(
     reread,
     featureSettings: settingsOfFeatures(features),
   };
-  const invocation = { config, env, switches, parameters, terminal };
+  const invocation = { config, env, features, switches, parameters, terminal };
   for (const [, { instead }] of given) if (instead) return instead(invocation);
   const refusal = (error: unknown): string => `rfs ${name}: ${explainStartFailure(error, settings.table, config)}`;
   try {

@@ -82,6 +82,7 @@ export interface NamenodeFlag {
 export interface NamenodeInvocation {
   readonly config: Config;
   readonly env: NamenodeEnv & { readonly flush: () => void };
+  readonly features: readonly Feature[];
   readonly switches: ReadonlySet<string>;
   readonly parameters: Readonly<Record<string, string | undefined>>;
   readonly terminal: Terminal;

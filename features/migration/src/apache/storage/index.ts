@@ -21,3 +21,4 @@ export {
 export type { ApacheEnv } from './journal-node.js';
 export { checkMaySaveImage, checkNotAlreadyExported, saveImage } from './save-image.js';
 export { type ApacheVersionFile, readVersionFile } from './version-file.js';
+export { checkSpaceForImage, checkWritable } from './writable.js';

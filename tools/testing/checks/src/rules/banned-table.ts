@@ -236,6 +236,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   },
   { path: 'namenode/src/store/remote/serve-engine.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'namenode/src/node/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
+  {
+    path: 'features/migration/src/command/rehearsal.ts',
+    kinds: ['fs'],
+    reason: 'makes a temporary directory, and tries ports',
+  },
   { path: 'features/migration/src/export/live-image.ts', kinds: ['fs'], reason: 'the temporary file of an image' },
   {
     path: 'features/migration/src/export/image-file.ts',
