@@ -6,7 +6,7 @@ import { checkMigration } from '../cutover/index.js';
 import { createThrottledProgress } from './import.js';
 import { rehearseStart } from './rehearsal.js';
 import { formatCheckReport, isReadyToMigrate, type SettingFinding } from './report.js';
-import { findVendorIssues } from './vendor-cluster.js';
+import { findVendorWarnings, saslConversionFor } from './vendor-cluster.js';
 
 const CHECK = {
   name: 'adopt',
@@ -35,10 +35,10 @@ export const adoptCheckCommand: Command = {
       const isValid = settings.rules.every(({ check }) => check(config) === undefined);
       const rehearse = () => rehearseStart(config, env, context.features, 'running');
       const result = await checkMigration(config, env, progress, isValid ? rehearse : undefined);
-      const ofSettings = settingsOf(config, context.features);
       const report = {
         ...result,
-        settings: [...ofSettings, ...findVendorIssues(config, env.disk, result.image.layoutVersion, ofSettings)],
+        settings: settingsOf(config, context.features),
+ warnings: [...result.warnings, ...findVendorWarnings(config, env.disk, result.image.layoutVersion)],
       };
       const json = JSON.stringify({ isReady: isReadyToMigrate(report), ...report });
       terminal.out(`${switches.has('json') ? json : formatCheckReport(report)}\n`);
@@ -67,6 +67,7 @@ function settingsOf(config: Config, features: readonly Feature[]): SettingFindin
   ];
   return [
     ...Array.from(refused, ([why, keys]): SettingFinding => ({ fate: 'refused', keys, why })),
+    ...saslConversionFor(config, refusedKeys),
     ...ignored.map(
       ([why, keys]): SettingFinding => ({ fate: 'ignored', keys: keys.filter((key) => !refusedKeys.has(key)), why }),
     ),

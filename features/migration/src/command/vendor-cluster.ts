@@ -27,46 +27,28 @@ const SASL_CONVERSION: SettingFinding = {
     'restart HDFS. See "Privileged ports" in docs/guides/clusters/migration.md.',
 };
 
-/**
- * What the operator must do outside rfs.
- * @param layoutVersion that of Apache's image
- * @param found the findings about single settings
- */
-export function findVendorIssues(
-  config: Config,
-  disk: Pick<Disk, 'exists'>,
-  layoutVersion: number,
-  found: readonly SettingFinding[],
-): SettingFinding[] {
-  const isKerberos = usesKerberos(config);
-  const refusedKeys = found.flatMap(({ fate, keys }) => (fate === 'refused' ? keys : []));
-  const issues = isKerberos && SASL_CONVERSION.keys.some((key) => refusedKeys.includes(key)) ? [SASL_CONVERSION] : [];
-  const warn = (keys: string[], why: string) => keys.length > 0 && issues.push({ fate: 'warning', keys, why });
+/** The steps that convert a Kerberos cluster to SASL and HTTPS, if one of these refused settings calls for them. */
+export function saslConversionFor(config: Config, refusedKeys: ReadonlySet<string>): SettingFinding[] {
+  return usesKerberos(config) && SASL_CONVERSION.keys.some((key) => refusedKeys.has(key)) ? [SASL_CONVERSION] : [];
+}
 
-  for (const [path, manager] of Object.entries(MANAGERS)) {
-    if (disk.exists(path))
-      warn(
-        [path],
-        `${manager} may restart Apache's daemons. Turn off its automatic restart for HDFS before the cutover.`,
-      );
-  }
-  warn(
-    config
-      .explicitKeys()
-      .filter((key) => key.startsWith('dfs.ha.automatic-failover.enabled') && /^true$/i.test(config.raw(key) ?? '')),
-    'Stop the ZKFCs before the cutover. After a rollback or an abort, no namenode is active until you start them again.',
-  );
-  if (layoutVersion === HADOOP_2_LAYOUT) {
-    const unset = Object.entries(HADOOP_2_PORTS).filter(([key]) => config.sourceOf({ key }) === 'default');
-    warn(
-      unset.map(([key]) => key),
-      `rfs has the default ports of Hadoop 3. To keep those of Hadoop 2, set them: ${unset.map(([, port]) => port).join(', ')}.`,
-    );
-  }
+/**
+ * What would surprise the operator after the cutover, but does not prevent it.
+ * @param layoutVersion that of Apache's image
+ */
+export function findVendorWarnings(config: Config, disk: Pick<Disk, 'exists'>, layoutVersion: number): string[] {
+  const warnings = Object.entries(MANAGERS)
+    .filter(([path]) => disk.exists(path))
+    .map(([path, name]) => `${name} (${path}) may restart Apache's daemons. Turn its automatic restart off before the cutover.`);
+  if ([...config.withPrefix('dfs.ha.automatic-failover.enabled').values()].some((value) => /^true$/i.test(value)))
+    warnings.push('Stop the ZKFCs before the cutover. After a rollback or an abort, no namenode is active until you start them.');
+  const ports = Object.entries(HADOOP_2_PORTS)
+    .filter(([key]) => layoutVersion === HADOOP_2_LAYOUT && config.sourceOf({ key }) === 'default')
+    .map(([key, port]) => `${key}=0.0.0.0:${port}`);
+  if (ports.length > 0) warnings.push(`rfs has the default ports of Hadoop 3. To keep those of Hadoop 2, set ${ports.join(', ')}.`);
   if (config.get(options.auditFile) === undefined)
-    warn([options.auditFile.key], 'rfs does not read log4j.properties, and writes no audit log unless this is set.');
-  const httpAuthentication = 'hadoop.http.authentication.type';
-  if (isKerberos && config.raw(httpAuthentication) !== 'kerberos')
-    warn([httpAuthentication], 'Apache serves /jmx without a login, but rfs does not. Monitoring must use SPNEGO.');
-  return issues;
+    warnings.push(`rfs does not read log4j.properties, and writes no audit log unless ${options.auditFile.key} is set.`);
+  if (usesKerberos(config) && config.raw('hadoop.http.authentication.type') !== 'kerberos')
+    warnings.push('Apache serves /jmx without a login, but rfs does not. Monitoring must use SPNEGO.');
+  return warnings;
 }

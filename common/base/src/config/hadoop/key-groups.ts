@@ -136,7 +136,7 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
     'rfs cannot load Java classes.',
     `dfs.namenode.plugins dfs.datanode.plugins dfs.datanode.fsdataset.* dfs.namenode.edits.journal-plugin*
     fs.getspaceused.classname hadoop.http.filter.initializers dfs.datanode.httpserver.filter.handlers
-    hadoop.security.impersonation.provider.class dfs.namenode.authorization.provider.class
+    hadoop.security.impersonation.provider.class
     dfs.namenode.inode.attributes.provider.class dfs.namenode.inode.attributes.provider.bypass.users`,
   ),
   group(

@@ -25,7 +25,7 @@ import { remoteStoreOptions } from './namespace/store.js';
 import { undeleteOptions } from './namespace/undelete.js';
 import { raftOptions } from './raft.js';
 import { distinctDirectoriesRule } from './rules.js';
-import { accessPolicyOptions } from './security/access-policies.js';
+import { accessPolicyOptions, cdhAuthorizerRule } from './security/access-policies.js';
 import { dataPortConfigRules, dataPortSecurityOptions } from './security/data-transfer.js';
 import { encryptionZoneOptions, keyProviderIsKmsRule } from './security/encryption.js';
 import { httpSecurityOptions, httpSecurityRules } from './security/http-security.js';
@@ -439,6 +439,7 @@ export const namenodeConfigRules: readonly ConfigRule[] = [
   ...httpSecurityRules,
   keyProviderIsKmsRule,
   ...securityConsistencyRules,
+  cdhAuthorizerRule,
   ...dataPortConfigRules,
   ...auxiliaryPortRules,
   ldapConfigRule,

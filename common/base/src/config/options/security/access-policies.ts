@@ -1,3 +1,4 @@
+import type { ConfigRule } from '../../config.js';
 import { defineOptionalOption } from '../../option.js';
 import { stringSetting } from '../../option-types.js';
 
@@ -18,4 +19,19 @@ export const accessPolicyOptions = {
     type: stringSetting(),
     help: "A file with policies in Ranger's JSON, for a site without Ranger Admin. Every namenode needs it.",
   }),
+};
+
+const cdhAuthorizer = defineOptionalOption({
+  key: 'dfs.namenode.authorization.provider.class',
+  type: stringSetting(),
+  help: 'The authorization plugin of CDH 5. Apache Hadoop has no such setting.',
+});
+
+/** Without the plugin, the stored permissions that it hides would apply. */
+export const cdhAuthorizerRule: ConfigRule = {
+  options: [cdhAuthorizer],
+  check: (config) =>
+    /^$|\.DefaultAuthorizationProvider$/.test(config.raw(cdhAuthorizer.key) ?? '')
+      ? undefined
+      : "rfs runs no Java plugins, such as Sentry's; replace its grants with ACLs or Ranger policies, and remove this setting",
 };
