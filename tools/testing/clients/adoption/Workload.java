@@ -19,6 +19,8 @@ import org.apache.hadoop.ipc.RemoteException;
 public class Workload {
   static final Path TOP = new Path("/w");
   static final int BLOCK = 1024;
+  /** An unfinished replica cannot be read after a restart of its datanode, so a script that restarts one needs two. */
+  static final int OPEN_REPLICAS = Integer.parseInt(System.getenv().getOrDefault("OPEN_REPLICAS", "1"));
   static final String STRIPED = "XOR-2-1-1k";
   static final String[] KINDS = ("create create create create create mkdir mkdir mkdir append append truncate truncate concat "
       + "rename rename rename moveDirectory moveDirectory replace overwrite delete delete deleteDirectory acl acl xattr xattr quota "
@@ -105,13 +107,13 @@ public class Workload {
 
   static void change(String kind) throws Exception {
     switch (kind) {
-      case "create" -> write(fresh(), false).close();
-      case "overwrite" -> write(say(pick(files)), true).close();
+      case "create" -> write(fresh(), false, 1).close();
+      case "overwrite" -> write(say(pick(files)), true, 1).close();
       case "open" -> {
         // The length of an open striped file is not known.
         var path = fresh();
         if (fs.getFileStatus(path.getParent()).isErasureCoded()) throw new NoSuchElementException();
-        ((HdfsDataOutputStream) write(path, false)).hsync(EnumSet.of(HdfsDataOutputStream.SyncFlag.UPDATE_LENGTH));
+        ((HdfsDataOutputStream) write(path, false, OPEN_REPLICAS)).hsync(EnumSet.of(HdfsDataOutputStream.SyncFlag.UPDATE_LENGTH));
       }
       case "mkdir" -> fs.mkdirs(fresh());
       case "append" -> {
@@ -197,8 +199,8 @@ public class Workload {
     fs.createEncryptionZone(path, "workload");
   }
 
-  static FSDataOutputStream write(Path path, boolean overwrite) throws IOException {
-    var out = fs.create(path, overwrite, 4096, (short) 1, BLOCK);
+  static FSDataOutputStream write(Path path, boolean overwrite, int replicas) throws IOException {
+    var out = fs.create(path, overwrite, 4096, (short) replicas, BLOCK);
     int length = random.nextInt(5) == 0 ? random.nextInt(3) * BLOCK : random.nextInt(3 * BLOCK);
     if (datanodes >= (fs.getFileStatus(path).isErasureCoded() ? 3 : 1)) out.write(bytes(length));
     return out;
@@ -221,7 +223,7 @@ public class Workload {
 
   static List<Path> snapshottable() throws IOException {
     var all = fs.getSnapshottableDirListing();
-    return all == null ? List.of() : Arrays.stream(all).map(each -> each.getFullPath()).sorted().toList();
+    return all == null ? List.of() : Arrays.stream(all).map(each -> each.getFullPath()).filter(each -> each.toString().startsWith(TOP + "/")).sorted().toList();
   }
 
   static List<Path> snapshots() throws IOException {

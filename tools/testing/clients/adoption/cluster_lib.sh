@@ -76,7 +76,7 @@ configure_machines() {
     cp "$secure"/conf/* client
     sed -i -E '/-address<|defaultFS|name\.dir|replication|extension|token\.enable/d' client/*-site.xml
     add_settings client/core-site.xml "hadoop.security.key.provider.path=kms://http@localhost:$kms_port/kms" "ha.zookeeper.quorum=localhost:$zookeeper_port" \
-      ha.zookeeper.session-timeout.ms=60000
+      ha.zookeeper.session-timeout.ms=60000 hadoop.user.group.static.mapping.overrides=hdfs=hdfs
     add_settings client/hdfs-site.xml dfs.ha.automatic-failover.enabled=true "dfs.journalnode.keytab.file=$secure/service.keytab" \
       dfs.journalnode.kerberos.{principal=hdfs,internal.spnego.principal=HTTP}/localhost@EXAMPLE.TEST \
       "dfs.ha.zkfc.port.ha.nn1=$(free_port)" "dfs.ha.zkfc.port.ha.nn2=$(free_port)"
@@ -111,10 +111,10 @@ start_kms_and_zookeeper() {
   eventually listens "$kms_port"
 }
 
-use_hadoop "$version" ${secure:+"org.apache.hadoop:hadoop-kms:$version" org.slf4j:jul-to-slf4j:1.7.36}
+use_hadoop "$version" ${secure:+"org.apache.hadoop:hadoop-kms:$version" org.slf4j:jul-to-slf4j:1.7.36 io.dropwizard.metrics:metrics-core:3.2.4}
 CONF=$work/client
 java=java
-[[ $version == 3.[3-9].* ]] || java="$(from_conda java-8 openjdk=8)/java -XX:+IgnoreUnrecognizedVMOptions"
+[[ $version == 3.[3-9].* ]] || java="$(from_conda java-8 openjdk=8)/java -Xverify:none -XX:+IgnoreUnrecognizedVMOptions"
 mkdir bin tmp
 ln -s "$here/hdfs.sh" bin/hdfs
 echo log4j.appender.out.target=System.err >> log4j.properties

@@ -10,6 +10,7 @@ seed=${SEED:-1} left_out=(append truncate concat replication zone) dialect=()
 [[ $version == 3.[4-9].* ]] || dialect=(old)
 # An open file would hold up the decommissioning.
 [[ $version != 2.7.* ]] || { left_out+=(open); dialect+=(closed); }
+export OPEN_REPLICAS=2
 seq 1 400 > numbers
 
 # transcript: runs the commands of the standard input in Hadoop's shell. Those that begin with ! must fail.
@@ -60,7 +61,7 @@ is_closed() { client fsck "$1" | grep -E 'Total files:\s+1$'; }
 # inspect DIRECTORY
 inspect() {
   transcript <<END
-dfs -ls -R $1 $1/.snapshot
+dfs -ls -R $1 $1/.snapshot/first
 dfs -getfacl -R $1
 dfs -getfacl $1/.snapshot/first/file
 dfs -getfattr -R -d $1
@@ -145,6 +146,7 @@ cut_over() {
   daemon stop namenode nn2 nn1
   start nn1 ours "$work/nn1" namenode --adopt -D rfs.namenode.symlinks.enabled=true
   eventually is_active nn1
+  daemon stop journalnode jn1
   install -D -m 600 -t nn2/name nn1/name/cluster-secret
   install -D -m 600 -t jn1/rfs nn1/name/cluster-secret
   start nn2 ours "$work/nn2" namenode -D rfs.namenode.symlinks.enabled=true
@@ -176,6 +178,8 @@ replace_datanode() {
 }
 
 roll_back() {
+  daemon start journalnode jn1
+  eventually listens "${journal_ports[0]}"
   must "$rfs" dfsadmin -safemode enter
   if is_active nn1; then first=nn1 second=nn2; else first=nn2 second=nn1; fi
   stop TERM jn1 $second $first
@@ -201,9 +205,10 @@ state > before
 roll_back
 verify "after the rollback"
 
-inspect /shell3 > before
+inspect /shell0 > before
 save_images
 eventually client haadmin -failover "$first" "$second"
+eventually is_replicated
 daemon stop datanode dn2
-inspect /shell3 | diff before - >&2 || wrong "the other namenode shows something else"
+inspect /shell0 | diff before - >&2 || wrong "the other namenode shows something else"
 ok "Apache writes an image, fails over, and serves from the datanode of rfs alone"
