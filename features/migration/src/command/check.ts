@@ -38,7 +38,7 @@ export const adoptCheckCommand: Command = {
       const report = {
         ...result,
         settings: settingsOf(config, context.features),
- warnings: [...result.warnings, ...findVendorWarnings(config, env.disk, result.image.layoutVersion)],
+        warnings: [...result.warnings, ...findVendorWarnings(config, env.disk, result.image.layoutVersion)],
       };
       const json = JSON.stringify({ isReady: isReadyToMigrate(report), ...report });
       terminal.out(`${switches.has('json') ? json : formatCheckReport(report)}\n`);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadConfig, namenodeOptions } from '@rfs/base/config';
-import { saslConversionFor, findVendorWarnings } from './vendor-cluster.js';
+import { findVendorWarnings, saslConversionFor } from './vendor-cluster.js';
 
 const load = (properties: Record<string, string>) =>
   loadConfig(namenodeOptions, { properties, system: { 'user.name': 'u' } });
@@ -13,7 +13,10 @@ test("the check names the steps for Ambari's Kerberos cluster of Hadoop 2", () =
     'dfs.datanode.address': '0.0.0.0:1019',
   });
   const disk = { exists: (path: string) => path === '/etc/ambari-agent' };
-  assert.match(findVendorWarnings(config, disk, -63).join(), /Ambari.*ZKFC.*50070.*50470, dfs.datanode.ipc.*audit log.*jmx/);
+  assert.match(
+    findVendorWarnings(config, disk, -63).join(),
+    /Ambari.*ZKFC.*50070.*50470, dfs.datanode.ipc.*audit log.*jmx/,
+  );
   assert.match(saslConversionFor(config, new Set(['dfs.http.policy']))[0]!.why, /convert the whole/);
   assert.deepEqual(saslConversionFor(config, new Set()), []);
 });

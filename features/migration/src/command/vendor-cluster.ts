@@ -39,15 +39,23 @@ export function saslConversionFor(config: Config, refusedKeys: ReadonlySet<strin
 export function findVendorWarnings(config: Config, disk: Pick<Disk, 'exists'>, layoutVersion: number): string[] {
   const warnings = Object.entries(MANAGERS)
     .filter(([path]) => disk.exists(path))
-    .map(([path, name]) => `${name} (${path}) may restart Apache's daemons. Turn its automatic restart off before the cutover.`);
+    .map(
+      ([path, name]) =>
+        `${name} (${path}) may restart Apache's daemons. Turn its automatic restart off before the cutover.`,
+    );
   if ([...config.withPrefix('dfs.ha.automatic-failover.enabled').values()].some((value) => /^true$/i.test(value)))
-    warnings.push('Stop the ZKFCs before the cutover. After a rollback or an abort, no namenode is active until you start them.');
+    warnings.push(
+      'Stop the ZKFCs before the cutover. After a rollback or an abort, no namenode is active until you start them.',
+    );
   const ports = Object.entries(HADOOP_2_PORTS)
     .filter(([key]) => layoutVersion === HADOOP_2_LAYOUT && config.sourceOf({ key }) === 'default')
     .map(([key, port]) => `${key}=0.0.0.0:${port}`);
-  if (ports.length > 0) warnings.push(`rfs has the default ports of Hadoop 3. To keep those of Hadoop 2, set ${ports.join(', ')}.`);
+  if (ports.length > 0)
+    warnings.push(`rfs has the default ports of Hadoop 3. To keep those of Hadoop 2, set ${ports.join(', ')}.`);
   if (config.get(options.auditFile) === undefined)
-    warnings.push(`rfs does not read log4j.properties, and writes no audit log unless ${options.auditFile.key} is set.`);
+    warnings.push(
+      `rfs does not read log4j.properties, and writes no audit log unless ${options.auditFile.key} is set.`,
+    );
   if (usesKerberos(config) && config.raw('hadoop.http.authentication.type') !== 'kerberos')
     warnings.push('Apache serves /jmx without a login, but rfs does not. Monitoring must use SPNEGO.');
   return warnings;

@@ -129,6 +129,8 @@ javac -J-XX:TieredStopAtLevel=1 --release 8 -nowarn -proc:none -cp "$APACHE_JARS
 journal_ports=("$(free_port)" "$(free_port)" "$(free_port)") kms_port=$(free_port) zookeeper_port=$(free_port)
 [ -z "$secure" ] || { "$compat/secure.sh" up none "$secure" 0; kinit -kt "$secure/hdfs.keytab" hdfs; }
 configure_machines "$@"
+# A script can define this function, to change the settings before any daemon starts.
+! declare -F adjust_machines > /dev/null || adjust_machines
 exec {to_client}> >(mkfifo responses; exec hdfs - > responses 2> client.log)
 pids[client]=$!
 wait_for test -p responses

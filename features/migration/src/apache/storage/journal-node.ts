@@ -38,6 +38,8 @@ const CALL_TIMEOUT_MS = 120_000;
 
 /** How doUpgrade fails when no doPreUpgrade has preceded it (NNUpgradeUtil.doUpgrade). */
 const NO_UPGRADE_BEGUN = /directory must (not )?exist for upgrade/;
+/** How canRollBack fails when `previous` exists with another layout, as after a rolling upgrade. doRollback accepts that. */
+const OTHER_LAYOUT = /Cannot rollback to storage version/;
 
 export const QJOURNAL_PROTOCOL = {
   name: 'org.apache.hadoop.hdfs.qjournal.protocol.QJournalProtocol',
@@ -141,8 +143,28 @@ export class JournalNodeClient {
       await this.call('doPreUpgrade', this.journal);
     }
     await this.finishUpgrade();
+    if (await this.isFenced()) throw this.staysFencedError();
+  }
+
+  /** Throws what `unfence` would throw, unless that was interrupted before. Changes nothing. */
+  async checkCanUnfence(): Promise<void> {
     if (!(await this.isFenced())) return;
-    throw new StartRefused(
+    const storage = this.namespace().storageInfo;
+    const request = {
+      ...this.journal,
+      storage,
+      prevStorage: storage,
+      targetLayoutVersion: this.storage.version.layoutVersion,
+    };
+    const { canRollBack } = await this.call('canRollBack', request).catch((error: Error) => {
+      if (!OTHER_LAYOUT.test(error.message)) throw error;
+      return { canRollBack: true };
+    });
+    if (!canRollBack) throw this.staysFencedError();
+  }
+
+  private staysFencedError(): StartRefused {
+    return new StartRefused(
       `journal node ${this.name} stays fenced, because its directory "previous" was removed. Stop it, copy its file ` +
         'last-writer-epoch over last-promised-epoch, start it, and run this command again',
     );

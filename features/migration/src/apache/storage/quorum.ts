@@ -51,6 +51,11 @@ export class JournalQuorumClient {
     return ask(this.nodes, this.majority, (node) => node.promise(epoch).then(() => node));
   }
 
+  /** See {@link JournalNodeClient.checkCanUnfence}. */
+  async checkCanUnfence(): Promise<void> {
+    for (const node of this.nodes) await node.checkCanUnfence();
+  }
+
   /** Undoes `fence`, even an interrupted one. The edits of a fenced journal must all be in the image with `imageTxid`. */
   async unfence(imageTxid: number): Promise<void> {
     const states = await ask(this.nodes, this.nodes.length, async (node) => {

@@ -51,7 +51,7 @@ export async function checkMaySaveImage(
 
 /**
  * Throws StartRefused if the shared edits of a migrated cluster show that it was exported before. The name directories
- * of the other namenodes do not show that.
+ * of the other namenodes do not show that. Before a first export, it also throws if their fence cannot be undone.
  * @param mayRepeat accepts an earlier export, unless the journal nodes have transactions after `txid`
  */
 export async function checkNotAlreadyExported(
@@ -63,7 +63,7 @@ export async function checkNotAlreadyExported(
   const { journal, sharedDirectory } = owner;
   if (journal !== undefined) {
     const quorum = new JournalQuorumClient(journal, owner, env);
-    if (await quorum.isFenced('all')) return;
+    if (await quorum.isFenced('all')) return mayRepeat ? undefined : quorum.checkCanUnfence();
     if (await quorum.hasEditsAfter(txid))
       throw new StartRefused(
         `Apache has run since an export: its journal nodes have transactions after ${txid}, where the state of rfs ends. ${USE_FIRST_EXPORT}`,

@@ -71,6 +71,7 @@ async function journalNode(t: TestContext, writer: number, ranges: readonly (rea
         () => rename('tmp', 'previous') && promise(disk.get('previous')!),
         !disk.has('tmp') && 'previous.tmp directory must exist for upgrade.',
       ),
+    canRollBack: (call) => call.reply({ canRollBack: disk.has('previous') }),
     doRollback: (call) => step(call, () => rename('previous', 'current')),
     doFinalize: (call) => step(call, () => disk.delete('previous')),
   });
@@ -176,7 +177,9 @@ test('a journal node gets its epoch back, wherever fencing or unfencing was inte
     }
   }
   await quorum.fence();
+  await checkNotAlreadyExported(storage, 2, testApacheEnv, false);
   disk.delete('previous');
+  await assert.rejects(checkNotAlreadyExported(storage, 2, testApacheEnv, false), /stays fenced/);
   await assert.rejects(quorum.unfence(2), /stays fenced/);
 });
 
