@@ -141,6 +141,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
   { path: 'features/migration/src/apache/image/', kinds: ['fs'], reason: 'reads an image at any offset' },
   { path: 'common/base/src/config/', kinds: ['fs'], reason: 'reads configuration files' },
+  { path: 'common/base/src/failure/native-load.ts', kinds: ['error text'], reason: 'these loaders give no codes' },
   { path: 'common/base/src/log/', kinds: ['fs'], reason: 'opens the log file' },
   {
     path: 'common/base/src/metrics/',
@@ -238,7 +239,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'namenode/src/node/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
   {
     path: 'features/migration/src/command/rehearsal.ts',
-    kinds: ['fs'],
+    kinds: ['fs', 'net'],
     reason: 'makes a temporary directory, and tries ports',
   },
   { path: 'features/migration/src/export/live-image.ts', kinds: ['fs'], reason: 'the temporary file of an image' },
