@@ -118,7 +118,7 @@ java=java
 mkdir bin tmp
 ln -s "$here/hdfs.sh" bin/hdfs
 echo log4j.appender.out.target=System.err >> log4j.properties
-cat > env <<END
+cat > ./env <<END
 export PATH=$work/bin:\$PATH HADOOP_CONF_DIR=$CONF APACHE_JARS='$work/bin:${apache_jars:-$(jars)}'
 export APACHE_JAVA='$java -Xmx400m ${SMALL_JVM[*]} -Djava.io.tmpdir=$work/tmp -Dlog4j.configuration=file:$work/log4j.properties ${secure:+-Djava.security.krb5.conf=$secure/krb5.conf}'
 ${secure:+export KRB5_CONFIG=$secure/krb5.conf KRB5CCNAME=FILE:$secure/tickets KRB5RCACHEDIR=$secure}
