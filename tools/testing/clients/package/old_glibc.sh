@@ -1,11 +1,17 @@
 #!/usr/bin/env bash
 # Installs and uses the package without a compiler, with the C and C++ libraries of RHEL 8: glibc 2.28, and those of GCC 8.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-conda=$(dirname "$(from_conda glibc-2.28 sysroot_linux-64=2.28 libstdcxx-ng=8 patchelf)")
+conda=$(dirname "$(from_conda glibc-2.28 sysroot_linux-64=2.28 libstdcxx-ng=8)")
 libraries=$conda/x86_64-conda-linux-gnu/sysroot/lib64
 make_prefix "$work/system" 22 sh
-"$conda/bin/patchelf" --set-interpreter "$libraries/ld-2.28.so" "$work/system/bin/node"
-"$conda/bin/patchelf" --force-rpath --set-rpath "$libraries:$conda/lib" "$work/system/bin/node"
+mv "$work/system/bin/node" "$work/node"
+# Child processes must start through the old dynamic linker too.
+echo "process.execPath = '$work/system/bin/node';" > "$work/exec-path.cjs"
+cat > "$work/system/bin/node" << END
+#!/bin/sh
+exec $libraries/ld-2.28.so --library-path $libraries:$conda/lib $work/node --require $work/exec-path.cjs "\$@"
+END
+chmod +x "$work/system/bin/node"
 old() { PATH=$work/system/bin "$@"; }
 same "$(old node -p 'process.report.getReport().header.glibcVersionRuntime')" 2.28 "Node.js runs with glibc 2.28"
 
