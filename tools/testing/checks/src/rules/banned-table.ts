@@ -447,6 +447,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'common/base/src/tls/trust-store.ts', kinds: ['error text'], reason: "node-forge's errors have no codes" },
   { path: 'namenode/src/namespace/apply-errors.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
   {
+    path: 'features/migration/src/apache/storage/journal-node.ts',
+    kinds: ['error text'],
+    reason: "Apache's journal node tells the state of an upgrade only by the text of its errors",
+  },
+  {
     path: 'common/client/src/errno/',
     kinds: ['error text'],
     reason: "Apache's namenode tells some errors apart only by their text",
