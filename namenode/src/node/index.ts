@@ -36,7 +36,7 @@ export {
 } from './offline/stopped-node.js';
 export { listDiscardableEntries, traceUnappliedEntries } from './offline/unapplied-entries.js';
 export { UnpackedBackup } from './offline/unpacked-backup.js';
-export { rpcAddress } from './ports/addresses.js';
+export { httpAddress, memberPortAddress, rpcAddress, serviceRpcAddress } from './ports/addresses.js';
 export { Services } from './services.js';
 export {
   CUTOVER_MARKER,

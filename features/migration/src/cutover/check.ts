@@ -10,6 +10,7 @@ import {
   type ApacheStorage,
   checkJournalNodesRespond,
   checkMigratable,
+  checkWritable,
   newestImage,
   openApacheStorage,
 } from '../apache/storage/index.js';
@@ -23,6 +24,7 @@ import {
   scanImageForFindings,
 } from '../import/index.js';
 import { type CutoverEnv, checkIsImportingNamenode, checkNotMigrated, withNamenodeLogin } from './adopt.js';
+import { checkHadoopVersions } from './hadoop-versions.js';
 import { PreparedStore } from './prepared-store.js';
 
 /** The resources that a migration needs, estimated from the image. */
@@ -63,6 +65,8 @@ export interface MigrationCheckResult {
   readonly findings: readonly FindingOccurrences[];
   /** The errors with which the import, the cutover or the export would end, apart from the findings. */
   readonly refusals: readonly string[];
+  /** Risks that do not block the migration. */
+  readonly warnings: readonly string[];
   /** Undefined if the dry run did not finish. The last refusal gives the reason. */
   readonly dryRun: DryRunResult | undefined;
 }
@@ -81,17 +85,20 @@ const READ_ATTEMPTS = 5;
 /**
  * Runs all validations of a migration and a rollback while Apache may run, and leaves nothing behind. Throws StartRefused only if
  * there is no image that can be read.
+ * @param rehearseStart rejects if the namenode could not start after a cutover
  */
 export function checkMigration(
   config: Config,
   system: OfflineCommandEnv,
   report: (progress: ImportProgress) => void,
+  rehearseStart?: () => Promise<void>,
 ): Promise<MigrationCheckResult> {
   return withNamenodeLogin(config, system, async (env, lifecycle) => {
     const storage = await openApacheStorage(config);
     const findings = new FindingCollector();
     const image = await checkImage(storage, findings);
-    const refusals = new Set<string>();
+    const versions = await checkHadoopVersions(storage, env);
+    const refusals = new Set(versions.refusals);
     const attempt: Attempt = async (step) => {
       try {
         return await step();
@@ -104,6 +111,8 @@ export function checkMigration(
     await attempt(() => checkIsImportingNamenode(config));
     await attempt(() => checkNotMigrated(storage, env));
     await attempt(() => checkMigratable(storage));
+    await attempt(() => checkWritable(storage));
+    await attempt(() => rehearseStart?.());
     await attempt(() => checkJournalNodesRespond(storage, env));
     await attempt(() => checkRemoteStore(config, env, lifecycle));
     const dryRun = await attempt(async () => {
@@ -116,7 +125,7 @@ export function checkMigration(
         store.remove();
       }
     });
-    return { image, findings: findings.list(), refusals: [...refusals], dryRun };
+    return { image, findings: findings.list(), refusals: [...refusals], warnings: versions.warnings, dryRun };
   });
 }
 

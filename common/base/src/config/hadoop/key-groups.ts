@@ -179,8 +179,13 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   ),
   group(
     'missing',
-    "rfs does not read passwords from Hadoop's credential providers, and binds to LDAP with one user and no client certificate.",
-    `hadoop.security.cred* hadoop.security.group.mapping.ldap.bind.* hadoop.security.group.mapping.ldap.ssl.keystore*
+    'The password of credential files comes from HADOOP_CREDSTORE_PASSWORD, and a password that they lack from the settings.',
+    'hadoop.security.credstore.* hadoop.security.credential.clear-text-fallback',
+  ),
+  group(
+    'missing',
+    'rfs binds to LDAP with one user and no client certificate.',
+    `hadoop.security.group.mapping.ldap.bind.* hadoop.security.group.mapping.ldap.ssl.keystore*
     hadoop.security.group.mapping.ldap.conversion.rule`,
   ),
   group(

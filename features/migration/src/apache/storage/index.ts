@@ -16,8 +16,8 @@ export {
   isFenced,
   isJournalFenced,
   unfenceApache,
-  unfenceDirectories,
 } from './fencing.js';
 export type { ApacheEnv } from './journal-node.js';
 export { checkMaySaveImage, checkNotAlreadyExported, saveImage } from './save-image.js';
 export { type ApacheVersionFile, readVersionFile } from './version-file.js';
+export { checkSpaceForImage, checkWritable } from './writable.js';

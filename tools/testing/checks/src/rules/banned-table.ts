@@ -142,6 +142,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'common/base/src/disk/', kinds: ['fs'], reason: 'the real Disk' },
   { path: 'features/migration/src/apache/image/', kinds: ['fs'], reason: 'reads an image at any offset' },
   { path: 'common/base/src/config/', kinds: ['fs'], reason: 'reads configuration files' },
+  { path: 'common/base/src/failure/native-load.ts', kinds: ['error text'], reason: 'these loaders give no codes' },
   { path: 'common/base/src/log/', kinds: ['fs'], reason: 'opens the log file' },
   {
     path: 'common/base/src/metrics/',
@@ -238,6 +239,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'namenode/src/store/remote/serve-engine.ts', kinds: ['process'], reason: 'is the thread of an engine' },
   { path: 'namenode/src/node/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
   { path: 'tools/testing/src/damage/crashing-entry.fixture.ts', kinds: ['exit'], reason: 'plants a crash' },
+  {
+    path: 'features/migration/src/command/rehearsal.ts',
+    kinds: ['fs', 'net'],
+    reason: 'makes a temporary directory, and tries ports',
+  },
   { path: 'features/migration/src/export/live-image.ts', kinds: ['fs'], reason: 'the temporary file of an image' },
   {
     path: 'features/migration/src/export/image-file.ts',
@@ -442,6 +448,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'common/base/src/failure/defect.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
   { path: 'common/base/src/tls/trust-store.ts', kinds: ['error text'], reason: "node-forge's errors have no codes" },
   { path: 'namenode/src/namespace/apply-errors.ts', kinds: ['error text'], reason: "V8's errors have no codes" },
+  {
+    path: 'features/migration/src/apache/storage/journal-node.ts',
+    kinds: ['error text'],
+    reason: "Apache's journal node tells the state of an upgrade only by the text of its errors",
+  },
   {
     path: 'common/client/src/errno/',
     kinds: ['error text'],
