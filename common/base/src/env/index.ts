@@ -1,4 +1,3 @@
-export { type Backoff, backoffDelayMs } from './backoff.js';
 export { type Clock, msUntilNextPeriod, pause, type Timer } from './clock.js';
 export type { Disk, DiskFile } from './disk.js';
 export { type PeriodicRun, PeriodicTask } from './periodic-task.js';

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { backoffDelayMs } from '../failure/index.js';
 import { StoreCorruption } from '../store/index.js';
 import { VirtualClock } from '../system/index.js';
-import { backoffDelayMs, type PeriodicRun, PeriodicTask } from './index.js';
+import { type PeriodicRun, PeriodicTask } from './index.js';
 import type { PeriodicTaskOptions, PeriodicWork } from './periodic-task.js';
 
 /** A stopped task with an interval of 100 ms, and the times at which it has run. */

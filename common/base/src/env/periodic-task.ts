@@ -1,5 +1,5 @@
+import { type Backoff, backoffDelayMs } from '../failure/index.js';
 import { RowMiss } from '../store/index.js';
-import { type Backoff, backoffDelayMs } from './backoff.js';
 import { type Clock, msUntilNextPeriod, type Timer } from './clock.js';
 
 /** One run of a `PeriodicTask`. */

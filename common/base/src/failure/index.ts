@@ -1,3 +1,4 @@
+export { type Backoff, backoffDelayMs } from './backoff.js';
 export { asLocalFault, isDefect } from './defect.js';
 export { explainNativeLoadFailure } from './native-load.js';
 

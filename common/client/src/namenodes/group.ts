@@ -1,6 +1,6 @@
 import type { Address } from '@rfs/base/config';
-import { type Backoff, backoffDelayMs, type Clock, pause, type Random } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { type Clock, pause, type Random } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, FailureError, isFailure } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import {
   causesFailover,

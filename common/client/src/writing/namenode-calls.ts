@@ -1,5 +1,5 @@
-import { backoffDelayMs, pause } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { pause } from '@rfs/base/env';
+import { backoffDelayMs, FailureError, isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import {

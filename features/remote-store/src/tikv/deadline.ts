@@ -1,4 +1,5 @@
-import { type Backoff, backoffDelayMs, type Clock, pause } from '@rfs/base/env';
+import { type Clock, pause } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs } from '@rfs/base/failure';
 
 const BACKOFF: Backoff = { firstMs: 2, maxMs: 500 };
 

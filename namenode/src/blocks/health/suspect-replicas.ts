@@ -1,4 +1,4 @@
-import { backoffDelayMs } from '@rfs/base/env';
+import { backoffDelayMs } from '@rfs/base/failure';
 import { REPLICA_CORRUPT, REPLICA_EXCESS, REPLICA_MISMATCHED } from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 

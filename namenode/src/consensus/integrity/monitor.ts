@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
-import { type Backoff, backoffDelayMs, PeriodicTask } from '@rfs/base/env';
-import type { Failure } from '@rfs/base/failure';
+import { PeriodicTask } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, type Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { StoreCorruption } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';

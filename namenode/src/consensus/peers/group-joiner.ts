@@ -1,5 +1,5 @@
-import { type Backoff, backoffDelayMs, PeriodicTask } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
+import { PeriodicTask } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { callAsync } from '@rfs/protocol/rpc';
 import { decodeMembership } from '../raft/index.js';

@@ -1,7 +1,7 @@
 import { maxOf } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
-import { backoffDelayMs, PeriodicTask } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
+import { PeriodicTask } from '@rfs/base/env';
+import { backoffDelayMs, type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Membership, NO_PEER, type PeerId } from '../raft/index.js';

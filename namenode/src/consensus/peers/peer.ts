@@ -1,7 +1,6 @@
 import { requireAddress } from '@rfs/base/address';
 import type { Timer } from '@rfs/base/env';
-import { type Backoff, backoffDelayMs } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
+import { type Backoff, backoffDelayMs, type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { ReachabilityLog } from '@rfs/base/network';
 import { hasSubcode } from '@rfs/protocol/exceptions';

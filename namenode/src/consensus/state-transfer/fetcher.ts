@@ -1,6 +1,6 @@
 import { Blake3, crc32c } from '@rfs/base/checksum';
-import { type Backoff, backoffDelayMs, type Clock, type Disk, type DiskFile, type Timer } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Clock, Disk, DiskFile, Timer } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs, type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { PeerId, RaftSnapshotMeta } from '../raft/index.js';
 import type { RaftSnapshotRequirement, StateTransfer } from '../replicator/index.js';

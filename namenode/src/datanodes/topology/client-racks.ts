@@ -1,5 +1,6 @@
 import { isIpAddress } from '@rfs/base/address';
-import { type Backoff, backoffDelayMs, type Clock } from '@rfs/base/env';
+import type { Clock } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs } from '@rfs/base/failure';
 import { DEFAULT_RACK } from '../../blocks/index.js';
 import type { RackLookup } from './rack-resolver.js';
 

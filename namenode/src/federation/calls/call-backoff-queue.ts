@@ -1,5 +1,5 @@
-import { backoffDelayMs, type Clock } from '@rfs/base/env';
-import { type Failure, FailureError } from '@rfs/base/failure';
+import type { Clock } from '@rfs/base/env';
+import { backoffDelayMs, type Failure, FailureError } from '@rfs/base/failure';
 import { SleepingTasks, type Task } from '../../runtime/index.js';
 
 /** The initial and the maximum backoff between attempts. Most freezes last a few milliseconds. */

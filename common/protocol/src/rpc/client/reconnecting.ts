@@ -1,4 +1,4 @@
-import { type Backoff, backoffDelayMs } from '@rfs/base/env';
+import { type Backoff, backoffDelayMs } from '@rfs/base/failure';
 import type { ReachabilityLog } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { NO_STATE_ID } from '../../service/index.js';
