@@ -6,6 +6,7 @@ import { StoreCorruption, type StoreWriter } from '@rfs/base/store';
 import { STORAGE_SETTINGS_XATTR } from '@rfs/protocol/attributes';
 import {
   type DatanodeRegistrationProto,
+  type HeartbeatRequestProto,
   NNHAStatusHeartbeatProto_State,
   type TokenProto,
 } from '@rfs/protocol/messages';
