@@ -8,6 +8,9 @@ export const REPOSITORY_ROOT = join(import.meta.dirname, '../../..');
 /** The directory for all that is packed. Git ignores it. */
 export const OUTPUT_DIRECTORY = join(REPOSITORY_ROOT, 'dist');
 
+/** The symbol tables of a large library take several megabytes. */
+const MAX_OUTPUT_BYTES = 64 << 20;
+
 /** The fields of a package.json that a release reads. All others are passed on. */
 export interface PackageManifest {
   readonly name: string;
@@ -34,7 +37,12 @@ export const formatJson = (value: unknown): string => `${JSON.stringify(value, n
 
 /** Runs a program and returns its standard output. Throws if its exit code is not 0. */
 export function runAndCaptureStdout(program: string, args: readonly string[], directory = REPOSITORY_ROOT): string {
-  return execFileSync(program, args, { cwd: directory, encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] });
+  return execFileSync(program, args, {
+    cwd: directory,
+    encoding: 'utf8',
+    stdio: ['ignore', 'pipe', 'inherit'],
+    maxBuffer: MAX_OUTPUT_BYTES,
+  });
 }
 
 /** Calls `body` with a new directory, and removes that afterwards. */

@@ -63,7 +63,11 @@ export function forceNewCluster(
   const observer: JournalObserver = {
     durable: (ticket) => {
       if (ticket < lastTicket) return;
-      journal.setLoss(undefined);
+      try {
+        journal.setLoss(undefined);
+      } catch (error) {
+        result = error as Error;
+      }
       finish(result);
     },
     full: finish,
