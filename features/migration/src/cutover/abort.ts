@@ -16,6 +16,7 @@ import {
   type CutoverEnv,
   checkIsImportingNamenode,
   checkStillImportingNamenode,
+  clearLeftovers,
   hasUnfinishedCutover,
   isAlreadyMigrated,
   openRemoteImportStore,
@@ -52,6 +53,8 @@ export async function abortCutover(config: Config, system: OfflineCommandEnv): P
         }
         // While Apache is fenced, an export has not finished and must be repeated.
         if (!storage.version.isFenced) checkNotExportedToApache(env.disk, storage.imageDirectories[0] as string);
+        // They would prevent the export.
+        await clearLeftovers(config, env, lifecycle);
         throw new StartRefused(
           'the cutover has finished, and rfs may have served changes. To roll back, run "rfs namenode --export"',
         );

@@ -75,13 +75,9 @@ export function runCutover(
 ): Promise<void> {
   return withNamenodeLogin(config, system, async (env, lifecycle) => {
     const { disk, log } = env;
-    const interrupted = interruptedDirectories(config, env);
-    const isResumed = interrupted.length > 0;
+    const isResumed = interruptedDirectories(config, env).length > 0;
     if (!isResumed && (otherImporter(config) !== undefined || (await isAlreadyMigrated(config, env)))) return;
-    if (isResumed && hasEnded(config, env)) {
-      await lockNameDirectories(config, env, lifecycle);
-      return clearLeftovers(interrupted, env);
-    }
+    if (isResumed && hasEnded(config, env)) return clearLeftovers(config, env, lifecycle);
     if (isResumed) checkStillImportingNamenode(config);
     await checkApacheStopped(config, rpcAddress(config), env);
     const storage = await openApacheStorage(config);
@@ -198,8 +194,11 @@ function hasEnded(config: Config, { disk }: OfflineCommandEnv): boolean {
   );
 }
 
-/** The next start fills these directories from the others. */
-async function clearLeftovers(directories: readonly string[], { disk }: OfflineCommandEnv): Promise<void> {
+/** Empties the directories that still have the marker of a cutover that has ended. The next start fills them from the others. */
+export async function clearLeftovers(config: Config, env: OfflineCommandEnv, lifecycle: Lifecycle): Promise<void> {
+  const { disk } = env;
+  const directories = interruptedDirectories(config, env);
+  if (directories.length > 0) await lockNameDirectories(config, env, lifecycle);
   for (const directory of directories) {
     await removeMatchingFiles(directory, FILES_REPLACED_BY_RESTORE);
     disk.syncDirectorySync(directory);
