@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # migration.sh VERSION [secure] [NAME=VALUE...]: follows the migration guide with the cluster of cluster_lib.sh, through the cutover, the
 # replacement of a datanode and the rollback. After each step, the files must be unchanged, and that version's shell must print the same.
+# QUICK=1 omits the random workload and the dump of the whole namespace, which take half of the time.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/adoption_lib.sh"
 source "$here/cluster_lib.sh" "$@" "${workload_settings[@]}" dfs.namenode.decommission.interval=1 \
@@ -11,7 +12,10 @@ seed=${SEED:-1} left_out=(append truncate concat replication zone) dialect=()
 # An open file would hold up the decommissioning.
 [[ $version != 2.7.* ]] || { left_out+=(open); dialect+=(closed); }
 export OPEN_REPLICAS=2
-seq 1 400 > numbers
+seq -s, 1 400 > numbers
+
+# change_randomly SEED STEPS
+change_randomly() { [ -n "${QUICK:-}" ] || workload "$@" "${left_out[@]}" >> steps; }
 
 # transcript: runs the commands of the standard input in Hadoop's shell. Those that begin with ! must fail.
 transcript() {
@@ -40,7 +44,7 @@ dfs -chmod 1770 $1/inner
 dfs -chown ann:staff $1/empty
 dfs -setrep 1 $1/empty
 storagepolicies -setStoragePolicy -path $1 -policy HOT
-dfsadmin -setQuota 100 $1
+dfsadmin -setQuota 100 $1/inner
 dfsadmin -setSpaceQuota 10g -storageType DISK $1/inner
 dfsadmin -allowSnapshot $1
 dfs -createSnapshot $1 first
@@ -100,7 +104,7 @@ state() {
   "$rfs" fs -getfacl /shell0/file | grep user:ann:rw- || wrong "rfs's shell does not show the ACL"
   "$rfs" fs -count -u /shell0/zone
   # With ordered deletion, Apache shows a deleted snapshot as NAME#ID until its turn comes. rfs has deleted it.
-  facts "${dialect[@]}" | grep -vE '/\.snapshot/[^/ ]*#[0-9]'
+  [ -n "${QUICK:-}" ] || facts "${dialect[@]}" | grep -vE '/\.snapshot/[^/ ]*#[0-9]'
 }
 
 # verify NAME: compares the state with the file `before`, and then uses the shell
@@ -116,11 +120,12 @@ save_images() { local verb; for verb in '-safemode enter' -saveNamespace '-safem
 fill_apache() {
   local kind
   [ -z "$secure" ] || must client key create key
-  workload "$seed" 150 "${left_out[@]}" > steps
+  change_randomly "$seed" 150
   save_images
-  workload $((seed + 1000)) 100 "${left_out[@]}" >> steps
+  change_randomly $((seed + 1000)) 100
   use_shell "with Apache's namenode"
   state > before
+  [ -z "${QUICK:-}" ] || return 0
   for kind in '^inode /w.*/\.snapshot/' '^acl /w.*user:' '^xattrs /w.*='; do grep -q "$kind" before || wrong "the workload has left no $kind"; done
   ! grep '^content .* ERROR' before >&2 || wrong "Apache cannot read its files"
 }
@@ -196,7 +201,7 @@ check
 cut_over
 verify "after the cutover"
 
-workload $((seed + 2000)) 100 "${left_out[@]}" >> steps
+change_randomly $((seed + 2000)) 100
 state > before
 replace_datanode
 verify "after the replacement of a datanode"
