@@ -4,6 +4,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/cluster_lib.sh"
 cat <<END
 Hadoop $version is running. Ctrl-C or "kill $$" stops it and removes its data. In another shell, you are the superuser after
+  nsenter --net --target $$
   . $work/env
 Each of nn1, nn2, jn1 to jn3, dn1, dn2 and the unused dn3 has a directory with its settings, data and logs:
   HADOOP_CONF_DIR=$work/nn1 hdfs --daemon stop namenode

@@ -2,10 +2,23 @@
 # datanodes and journal nodes listen on 0.0.0.0, as they do by default. `secure` adds Kerberos, SASL, HTTPS, Hadoop's KMS and ZKFCs.
 # A machine is a configuration directory in $work: nn1, nn2, jn1 to jn3, dn1, dn2, the unused dn3, and client.
 source "$here/daemons_lib.sh"
-need java javac
+need java javac ip unshare
 version=$1 secure=
 shift
 [ "${1:-}" != secure ] || { secure=$work/secure; shift; }
+use_hadoop "$version" ${secure:+"org.apache.hadoop:hadoop-kms:$version" org.slf4j:jul-to-slf4j:1.7.36 io.dropwizard.metrics:metrics-core:3.2.4}
+CONF=$work/client
+java=java
+[[ $version == 3.[3-9].* ]] || java="$(from_conda java-8 openjdk=8)/java -Xverify:none -XX:+IgnoreUnrecognizedVMOptions"
+
+# After the downloads, the script begins again in a network namespace, so that no other machine can reach the daemons.
+if [ -z "${OWN_NETWORK:-}" ]; then
+  jars > /dev/null
+  rm -rf "$work"
+  mapfile -d '' command < /proc/$$/cmdline
+  OWN_NETWORK=true exec unshare --net "${command[@]}"
+fi
+ip link set lo up
 cd "$work"
 
 # on MACHINE COMMAND...
@@ -111,10 +124,6 @@ start_kms_and_zookeeper() {
   eventually listens "$kms_port"
 }
 
-use_hadoop "$version" ${secure:+"org.apache.hadoop:hadoop-kms:$version" org.slf4j:jul-to-slf4j:1.7.36 io.dropwizard.metrics:metrics-core:3.2.4}
-CONF=$work/client
-java=java
-[[ $version == 3.[3-9].* ]] || java="$(from_conda java-8 openjdk=8)/java -Xverify:none -XX:+IgnoreUnrecognizedVMOptions"
 mkdir bin tmp
 ln -s "$here/hdfs.sh" bin/hdfs
 echo log4j.appender.out.target=System.err >> log4j.properties

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # migration.sh VERSION [secure] [NAME=VALUE...]: follows the migration guide with the cluster of cluster_lib.sh, through the cutover, the
 # replacement of a datanode and the rollback. After each step, the files must be unchanged, and that version's shell must print the same.
-# QUICK=1 omits the random workload and the dump of the whole namespace, which take half of the time.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/adoption_lib.sh"
 source "$here/cluster_lib.sh" "$@" "${workload_settings[@]}" dfs.namenode.decommission.interval=1 \
@@ -15,7 +14,7 @@ export OPEN_REPLICAS=2
 seq -s, 1 400 > numbers
 
 # change_randomly SEED STEPS
-change_randomly() { [ -n "${QUICK:-}" ] || workload "$@" "${left_out[@]}" >> steps; }
+change_randomly() { workload "$@" "${left_out[@]}" >> steps; }
 
 # transcript: runs the commands of the standard input in Hadoop's shell. Those that begin with ! must fail.
 transcript() {
@@ -104,7 +103,7 @@ state() {
   "$rfs" fs -getfacl /shell0/file | grep user:ann:rw- || wrong "rfs's shell does not show the ACL"
   "$rfs" fs -count -u /shell0/zone
   # With ordered deletion, Apache shows a deleted snapshot as NAME#ID until its turn comes. rfs has deleted it.
-  [ -n "${QUICK:-}" ] || facts "${dialect[@]}" | grep -vE '/\.snapshot/[^/ ]*#[0-9]'
+  facts "${dialect[@]}" | grep -vE '/\.snapshot/[^/ ]*#[0-9]'
 }
 
 # verify NAME: compares the state with the file `before`, and then uses the shell
@@ -125,7 +124,6 @@ fill_apache() {
   change_randomly $((seed + 1000)) 100
   use_shell "with Apache's namenode"
   state > before
-  [ -z "${QUICK:-}" ] || return 0
   for kind in '^inode /w.*/\.snapshot/' '^acl /w.*user:' '^xattrs /w.*='; do grep -q "$kind" before || wrong "the workload has left no $kind"; done
   ! grep '^content .* ERROR' before >&2 || wrong "Apache cannot read its files"
 }
