@@ -54,6 +54,8 @@ export async function runInForeground(
     restartTimeout();
     tellParent({ stopTimeoutMs: timeoutMs });
   };
+  // A start may wait without end, for example for other members.
+  void asked.then(restartTimeout);
   try {
     const obstacle = await selfTestSocketHandles();
     if (obstacle) terminal.err(`The sockets of Node.js could not be checked on 127.0.0.1: ${obstacle.message}\n`);

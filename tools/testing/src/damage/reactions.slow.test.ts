@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { fetchRaftMembers, until } from '../cluster/index.js';
+import { fetchRaftMembers, requestProcessStop, until } from '../cluster/index.js';
 import {
   CorruptibleMember,
   corruptTextInFile,
@@ -76,6 +76,16 @@ test('a member whose configuration names no other members replaces its journal',
   await restartWithDamagedJournal(victim, rfs, '-D', `rfs.raft.peers=${victim.described.rpc}`);
   await untilHealthy();
   assert.ok(existsSync(join(victim.nameDirectory, 'damaged/journal')));
+});
+
+test('a member that waits for a leader to replace its journal obeys SIGTERM', async (t) => {
+  const { members, rfs } = await startCorruptibleMembers(t, '--namenodes', '3');
+  const [victim] = members as [CorruptibleMember];
+  await members[1]!.stop();
+  await restartWithDamagedJournal(victim, rfs);
+  await until('it waits', () => victim.process!.log.includes('waiting for a leader'));
+  requestProcessStop(victim.pid);
+  await until('it has exited', () => victim.process!.isGone);
 });
 
 test('a spare replaces its journal', async (t) => {
