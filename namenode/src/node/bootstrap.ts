@@ -11,6 +11,7 @@ import type { NamenodeCore } from './core.js';
 import type { NamenodeEnv } from './env.js';
 import { rpcAddress } from './ports/addresses.js';
 import { JOURNAL_DIRECTORY_NAME } from './storage/directories/files.js';
+import { localCheckpointIndex } from './storage/local-checkpoint.js';
 
 const POLL_MS = 200;
 /** How long startup waits for members that must respond. */
@@ -76,6 +77,8 @@ function obstacleTo(deps: BootstrapDeps): string | undefined {
   const empty = `the name directory ${core.directories.first} is empty`;
   const ofApache = describeApacheDirectoryConflict(config, deps.env.disk);
   if (ofApache !== undefined) return ofApache;
+  if (localCheckpointIndex(deps.env.disk, core.directories.first) > 0)
+    return `${empty}, except for a checkpoint of an earlier file system. Continue from it (docs/guides/emergencies/damaged-member.md), or delete it`;
   if (!config.get(options.allowFormat)) return `${empty}, and ${options.allowFormat.key} is false. Set it to true once`;
   if (core.machine.appliedIndex > 0) {
     return `${empty}, but the remote store holds cluster ${core.machine.groupId}. To recover from the store, run "rfs restore --in-place"`;

@@ -99,6 +99,11 @@ export class Journal implements PersistedRaftLog {
     return this.contents.active === undefined;
   }
 
+  /** See `JournalCopySummary.id`; empty while the journal is new. */
+  get id(): string {
+    return Buffer.from(this.identity?.journalId ?? []).toString('hex');
+  }
+
   /** The member that writes this journal; 0 while the journal is new. */
   get owner(): PeerId {
     return this.identity?.owner ?? 0;

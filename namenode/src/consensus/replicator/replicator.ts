@@ -214,7 +214,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   }
 
   /** The journal, for finding its damage. */
-  get journalChecks(): Pick<Journal, 'scrub' | 'damage' | 'sealDamage'> {
+  get journalChecks(): Pick<Journal, 'id' | 'scrub' | 'damage' | 'sealDamage'> {
     return this.journal;
   }
 

@@ -13,6 +13,7 @@ import type { OfflineCommandEnv } from '../env.js';
 import { nodeConfigOf } from '../node-config.js';
 import { JOURNAL_DIRECTORY_NAME } from '../storage/directories/files.js';
 import { IntegrityHistoryFile } from '../storage/integrity-history-file.js';
+import { localCheckpointIndex, removeLocalCheckpoints } from '../storage/local-checkpoint.js';
 
 /** A stopped namenode that has become the only member of its group. */
 export interface SoleMember extends ForceNewClusterResult {
@@ -47,6 +48,8 @@ export async function becomeSoleMember(
   const header = { timeMs: clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
   const command = new LogCommandEncoder().encode(CommandKind.SET_SAFE_MODE, header, safeMode);
   const journal = { disk, directory: join(directory, JOURNAL_DIRECTORY_NAME), clock, random: random.fork('restore') };
+  if (discardFrom !== undefined && discardFrom <= localCheckpointIndex(disk, directory))
+    await removeLocalCheckpoints(disk, directory);
   const forced = await new Promise<ForceNewClusterResult>((resolve, reject) => {
     forceNewCluster(
       journal,

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
@@ -10,18 +10,25 @@ import { StoreCorruption } from '@rfs/base/store';
 import { systemClock as clock, VirtualClock } from '@rfs/base/system';
 import { LogEntryKind } from '../../consensus/raft/index.js';
 import { NOOP_BLOCK_LISTENER, StateMachine } from '../../namespace/index.js';
-import { openLmdbStore } from '../../store/index.js';
+import { LMDB_FILE, openLmdbStore } from '../../store/index.js';
 import { Checkpointer } from './checkpointer.js';
 import { SuperuserDiskReserve } from './disk-reserve.js';
-import { localCheckpointFile, restoreLocalCheckpoint } from './local-checkpoint.js';
+import { restoreLocalCheckpoint } from './local-checkpoint.js';
 import { readClosedStoreLogPosition } from './store-check.js';
 
 const MIB = 1 << 20;
 const DAMAGE = new StoreCorruption('a row has a wrong checksum');
 
+/** Plants the checkpoint of another journal, which must never count. */
+function plantForeignCheckpoint(nameDirectory: string): void {
+  mkdirSync(join(nameDirectory, 'checkpoint-15-0b'));
+  writeFileSync(join(nameDirectory, 'checkpoint-15-0b', LMDB_FILE), '');
+}
+
 /** A sole namenode whose entries have 1 MiB each, and whose journal may have 10 of them without a checkpoint. */
 function soleNamenode(t: TestContext, firstIndex: number) {
   const first = mkdtempSync(join(tmpdir(), 'rfs-checkpoint-'));
+  plantForeignCheckpoint(first);
   const store = openLmdbStore(join(first, 'store'));
   t.after(async () => {
     await new Promise((done) => store.close(done));
@@ -33,7 +40,7 @@ function soleNamenode(t: TestContext, firstIndex: number) {
   const member = {
     firstIndex: firstIndex as LogIndex,
     hasOtherNamenode: false,
-    journalChecks: { damage: undefined },
+    journalChecks: { id: '0a', damage: undefined },
     get appliedIndex() {
       return machine.appliedIndex as LogIndex;
     },
@@ -65,26 +72,26 @@ function soleNamenode(t: TestContext, firstIndex: number) {
 test('the journal is kept from the local checkpoint on, as long as there is no other namenode', async (t) => {
   const { member, runAt } = soleNamenode(t, 1);
   assert.deepEqual(await runAt(9), [0]);
-  assert.deepEqual(await runAt(10), [10, 'checkpoint-10']);
-  assert.deepEqual(await runAt(19), [10, 'checkpoint-10']);
-  assert.deepEqual(await runAt(20), [20, 'checkpoint-20']);
+  assert.deepEqual(await runAt(10), [10, 'checkpoint-10-0a']);
+  assert.deepEqual(await runAt(19), [10, 'checkpoint-10-0a']);
+  assert.deepEqual(await runAt(20), [20, 'checkpoint-20-0a']);
   member.hasOtherNamenode = true;
   assert.deepEqual(await runAt(21), [Number.POSITIVE_INFINITY]);
   member.hasOtherNamenode = false;
-  assert.deepEqual(await runAt(22), [22, 'checkpoint-22']);
+  assert.deepEqual(await runAt(22), [22, 'checkpoint-22-0a']);
 });
 
 test('without room for a new checkpoint, the old one is kept until the disk is nearly full', async (t) => {
   const { space, checkpointer, runAt } = soleNamenode(t, 3);
-  assert.deepEqual(await runAt(2), [2, 'checkpoint-2']);
+  assert.deepEqual(await runAt(2), [2, 'checkpoint-2-0a']);
   space.availableBytes = MIB;
-  assert.deepEqual(await runAt(20), [2, 'checkpoint-2']);
+  assert.deepEqual(await runAt(20), [2, 'checkpoint-2-0a']);
   assert.match(checkpointer.problem!, /keeps growing.*free space/);
   space.availableBytes--;
   assert.deepEqual(await runAt(21), [Number.POSITIVE_INFINITY]);
   assert.match(checkpointer.problem!, /would not survive damage/);
   space.availableBytes *= 2;
-  assert.deepEqual(await runAt(22), [22, 'checkpoint-22']);
+  assert.deepEqual(await runAt(22), [22, 'checkpoint-22-0a']);
   assert.equal(checkpointer.problem, undefined);
 });
 
@@ -95,29 +102,30 @@ test('a damaged store is given up only for an intact checkpoint from which the j
     restoreLocalCheckpoint(
       env,
       target,
-      { firstIndex: firstIndex as LogIndex, lastIndex: 20 as LogIndex, term: () => term as Term },
+      { id: '0a', log: { firstIndex: firstIndex as LogIndex, lastIndex: 20 as LogIndex, term: () => term as Term } },
       DAMAGE,
     );
   await runAt(2);
   store.report(DAMAGE);
-  assert.deepEqual(await runAt(20), [2, 'checkpoint-2']);
+  assert.deepEqual(await runAt(20), [2, 'checkpoint-2-0a']);
   assert.equal(exits.length, 1);
   await assert.rejects(restore(4, 1), /no checkpoint from which/);
   await assert.rejects(restore(3, 2), /does not belong to the journal/);
   // A power cut has interrupted the next checkpoint.
-  mkdirSync(join(first, 'checkpoint-9'));
+  mkdirSync(join(first, 'checkpoint-9-0a'));
+  plantForeignCheckpoint(first);
   await restore(3, 1);
   assert.deepEqual(await readClosedStoreLogPosition(env, target), { index: 2, term: 1 });
 
-  truncateSync(localCheckpointFile(first, 2), 100);
+  truncateSync(join(first, 'checkpoint-2-0a', LMDB_FILE), 100);
   await runAt(21);
   assert.equal(exits.length, 1);
-  await assert.rejects(restore(3, 1), /checkpoint-2 is damaged too/);
+  await assert.rejects(restore(3, 1), /checkpoint-2-0a is damaged too/);
 });
 
 test('a checkpoint is due at once if the journal is damaged after the last one', async (t) => {
   const { checkpointer, runAt } = soleNamenode(t, 1);
   checkpointer.requiredIndex = 2;
-  assert.deepEqual(await runAt(3), [3, 'checkpoint-3']);
-  assert.deepEqual(await runAt(4), [3, 'checkpoint-3']);
+  assert.deepEqual(await runAt(3), [3, 'checkpoint-3-0a']);
+  assert.deepEqual(await runAt(4), [3, 'checkpoint-3-0a']);
 });

@@ -1,4 +1,4 @@
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type Clock, type Disk, type PeriodicRun, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { StoreCorruption } from '@rfs/base/store';
@@ -8,8 +8,8 @@ import { moveFileReplacing, statIfExists } from './directories/copy.js';
 import type { NameDirectories } from './directories/name-directories.js';
 import {
   commitLocalCheckpoint,
-  localCheckpointFile,
   localCheckpointIndex,
+  localCheckpointPath,
   removeLocalCheckpoints,
 } from './local-checkpoint.js';
 import { verifyInThread, withVerifiedCopy } from './verified-copy.js';
@@ -24,7 +24,7 @@ export interface CheckpointerDeps {
   readonly directories: Pick<NameDirectories, 'first' | 'redundant' | 'fail' | 'checkpointIndex' | 'reserve'>;
   readonly store: ReplaceableLmdbStore;
   readonly member: Pick<RaftReplicator, 'appliedIndex' | 'firstIndex' | 'hasOtherNamenode' | 'appliedBytesAfter'> & {
-    readonly journalChecks: { readonly damage: object | undefined };
+    readonly journalChecks: { readonly id: string; readonly damage: object | undefined };
   };
   /** The redundant name directories get a checkpoint after this many log entries. */
   readonly dueAfterEntries: number;
@@ -54,12 +54,14 @@ export class Checkpointer {
   private pendingIndex = Number.POSITIVE_INFINITY;
   /** Why the local checkpoint that is due has not been written. */
   private failure: { readonly reason: string; readonly retryMs: number } | undefined;
+  /** A crash or a restore may have left other checkpoints behind. */
+  private mayHaveLeftovers = true;
   private running: Promise<void> = Promise.resolve();
 
   constructor(deps: CheckpointerDeps) {
     this.deps = deps;
     this.redundantIndex = deps.directories.checkpointIndex;
-    this.localIndex = localCheckpointIndex(deps.disk, deps.directories.first);
+    this.localIndex = localCheckpointIndex(deps.disk, deps.directories.first, deps.member.journalChecks.id);
     const run = ({ signal }: PeriodicRun): Promise<void> => {
       this.running = this.writeDue(signal);
       return this.running;
@@ -110,15 +112,19 @@ export class Checkpointer {
 
   /** Without an intact checkpoint the namenode would not start again, so it then keeps serving what it can. */
   private async exitForRebuild({ finding }: StoreCorruption, stop: AbortSignal): Promise<void> {
-    const { directories, store, fatal, log } = this.deps;
+    const { store, fatal, log } = this.deps;
     try {
-      if (this.localIndex) await verifyInThread(dirname(localCheckpointFile(directories.first, this.localIndex)), stop);
+      if (this.localIndex) await verifyInThread(this.localPath(this.localIndex), stop);
     } catch (error) {
       if (!(error instanceof StoreCorruption)) throw error;
       this.localIndex = undefined;
       return log.warn('the checkpoint is damaged too', { finding: error.finding });
     }
     fatal(new Error(`${store.directory} is damaged: ${finding}. Start this namenode again, and it rebuilds the store`));
+  }
+
+  private localPath(index: number): string {
+    return localCheckpointPath(this.deps.directories.first, index, this.deps.member.journalChecks.id);
   }
 
   private get usableLocalIndex(): number | undefined {
@@ -133,7 +139,7 @@ export class Checkpointer {
     const { directories, store, member, dueAfterEntries, journalBytes, log } = this.deps;
     const index = member.appliedIndex;
     const isDue =
-      this.redundantIndex < this.requiredIndex ||
+      this.redundantIndex < Math.max(this.requiredIndex, member.firstIndex - 1) ||
       index - this.redundantIndex >= dueAfterEntries ||
       member.appliedBytesAfter(this.redundantIndex) >= journalBytes.max / 4;
     if (directories.redundant.length === 0 || !isDue) return;
@@ -152,12 +158,16 @@ export class Checkpointer {
   }
 
   private async updateLocal(stop: AbortSignal): Promise<void> {
-    const { member, directories, store, journalBytes, clock, log } = this.deps;
+    const { member, directories, store, journalBytes, disk, clock, log } = this.deps;
     if (member.hasOtherNamenode) {
       this.failure = undefined;
       return this.dropLocal();
     }
-    if (member.appliedIndex === 0 || !(await this.isLocalDue())) return;
+    if (member.appliedIndex === 0) return;
+    if (this.mayHaveLeftovers)
+      await removeLocalCheckpoints(disk, directories.first, this.localPath(this.localIndex ?? 0));
+    this.mayHaveLeftovers = false;
+    if (!(await this.isLocalDue())) return;
     if (clock.monotonicMs() >= (this.failure?.retryMs ?? 0)) {
       const shortage = directories.reserve.checkRoom(store.space.fileBytes);
       const reason = shortage ?? (await this.writeLocal(stop));
@@ -174,10 +184,10 @@ export class Checkpointer {
 
   /** The journal may grow to the size of the previous checkpoint, which bounds the cost per change (thesis 5.1.2). */
   private async isLocalDue(): Promise<boolean> {
-    const { member, directories, journalBytes, clock } = this.deps;
+    const { member, journalBytes, clock } = this.deps;
     const index = this.usableLocalIndex;
     if (index === undefined || index < this.requiredIndex || this.failure !== undefined) return true;
-    const file = await statIfExists(localCheckpointFile(directories.first, index));
+    const file = await statIfExists(join(this.localPath(index), LMDB_FILE));
     if (index > 0 && Math.abs(clock.nowMs() - (file?.mtimeMs ?? 0)) >= MAX_AGE_MS) return true;
     const dueBytes = Math.min(Math.max(journalBytes.retained, file?.size ?? 0), journalBytes.max / 4);
     return member.appliedBytesAfter(index) >= dueBytes;
@@ -188,7 +198,7 @@ export class Checkpointer {
     const { directories, store, member, disk, log } = this.deps;
     const { first, reserve } = directories;
     const keep = async (file: string, index: number): Promise<void> => {
-      await commitLocalCheckpoint(disk, first, file, index);
+      await commitLocalCheckpoint(disk, file, this.localPath(index));
       this.localIndex = index;
       log.info('wrote a checkpoint of the store', { index, directories: [first] });
     };

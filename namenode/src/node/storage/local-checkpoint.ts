@@ -1,5 +1,6 @@
 // The checkpoint that the only namenode of a group keeps beside its store, like the previous fsimage of HDFS. The name
-// of its directory contains its log index, so that a start never opens a checkpoint that it has not verified.
+// of its directory contains its log index and the id of its journal, so that a start recognizes its own checkpoint
+// without opening a file that it has not verified.
 
 import { basename, dirname, join } from 'node:path';
 import { makeDurableDirectory } from '@rfs/base/disk';
@@ -13,41 +14,39 @@ import { moveFileReplacing, removeDirectory, replaceDirectory } from './director
 import { CHECKPOINT_STAGING_DIRECTORY } from './directories/files.js';
 import { quarantineDamagedFiles, readClosedStoreLogPosition } from './store-check.js';
 
-const NAME = /^checkpoint-(\d+)$/;
-const pathOf = (nameDirectory: string, index: number): string => join(nameDirectory, `checkpoint-${index}`);
+const NAME = /^checkpoint-(\d+)-([0-9a-f]+)$/;
 
-/** The log index of the newest complete checkpoint. Without one it is 0, which stands for the empty store. */
-export function localCheckpointIndex(disk: Disk, nameDirectory: string): number {
-  return disk
-    .list(nameDirectory)
-    .map((name) => Number(NAME.exec(name)?.[1] ?? 0))
-    .filter((index) => index > 0 && disk.exists(localCheckpointFile(nameDirectory, index)))
-    .reduce((a, b) => Math.max(a, b), 0);
+/** The directory of the checkpoint with this log index. */
+export function localCheckpointPath(nameDirectory: string, index: number, journalId: string): string {
+  return join(nameDirectory, `checkpoint-${index}-${journalId}`);
 }
 
-/** The file of the checkpoint with this log index. */
-export function localCheckpointFile(nameDirectory: string, index: number): string {
-  return join(pathOf(nameDirectory, index), LMDB_FILE);
+/**
+ * The log index of the newest complete checkpoint. Without one it is 0, which stands for the empty store.
+ * @param journalId without it, the checkpoints of all journals count
+ */
+export function localCheckpointIndex(disk: Disk, nameDirectory: string, journalId?: string): number {
+  let newest = 0;
+  for (const name of disk.list(nameDirectory)) {
+    const [, index, id] = NAME.exec(name) ?? [];
+    if (id !== undefined && id === (journalId ?? id) && disk.exists(join(nameDirectory, name, LMDB_FILE)))
+      newest = Math.max(newest, Number(index));
+  }
+  return newest;
 }
 
-/** Makes a durable file the checkpoint. The previous one is removed only when the new name is durable. */
-export async function commitLocalCheckpoint(
-  disk: Disk,
-  nameDirectory: string,
-  file: string,
-  index: number,
-): Promise<void> {
-  makeDurableDirectory(disk, pathOf(nameDirectory, index));
-  await moveFileReplacing(file, localCheckpointFile(nameDirectory, index));
-  await removeLocalCheckpoints(disk, nameDirectory, index);
+/** Makes a durable file the checkpoint at `path`. The previous one is removed only when the new name is durable. */
+export async function commitLocalCheckpoint(disk: Disk, file: string, path: string): Promise<void> {
+  makeDurableDirectory(disk, path);
+  await moveFileReplacing(file, join(path, LMDB_FILE));
+  await removeLocalCheckpoints(disk, dirname(path), path);
 }
 
-/** Removes all complete and unfinished checkpoints, except the one with the log index `kept`. */
-export async function removeLocalCheckpoints(disk: Disk, nameDirectory: string, kept = 0): Promise<void> {
+/** Removes all complete and unfinished checkpoints, except the one at the path `kept`. */
+export async function removeLocalCheckpoints(disk: Disk, nameDirectory: string, kept?: string): Promise<void> {
   for (const name of disk.list(nameDirectory)) {
     const path = join(nameDirectory, name);
-    if ((NAME.test(name) || name === CHECKPOINT_STAGING_DIRECTORY) && path !== pathOf(nameDirectory, kept))
-      await removeDirectory(path);
+    if ((NAME.test(name) || name === CHECKPOINT_STAGING_DIRECTORY) && path !== kept) await removeDirectory(path);
   }
 }
 
@@ -59,20 +58,20 @@ export async function removeLocalCheckpoints(disk: Disk, nameDirectory: string, 
 export async function restoreLocalCheckpoint(
   env: Pick<OfflineCommandEnv, 'disk' | 'clock' | 'log'>,
   storeDirectory: string,
-  journal: JournalCopySummary['log'] | undefined,
+  journal: Pick<JournalCopySummary, 'id' | 'log'> | undefined,
   damage: StoreCorruption,
 ): Promise<void> {
   const nameDirectory = dirname(storeDirectory);
-  const index = localCheckpointIndex(env.disk, nameDirectory);
-  const path = pathOf(nameDirectory, index);
+  const index = localCheckpointIndex(env.disk, nameDirectory, journal?.id);
   const refusal = (reason: string) => new StartRefused(`${storeDirectory}: ${damage.message}. ${reason}`);
-  if (journal === undefined || journal.lastIndex === 0 || index < journal.firstIndex - 1)
+  if (journal === undefined || journal.log.lastIndex === 0 || index < journal.log.firstIndex - 1)
     throw refusal('There is no checkpoint from which the journal continues');
+  const path = localCheckpointPath(nameDirectory, index, journal.id);
   if (index > 0) {
     const position = await readClosedStoreLogPosition(env, path).catch((error) => {
       throw error instanceof StoreCorruption ? refusal(`${path} is damaged too: ${error.finding}`) : error;
     });
-    if (!journalHasEntry(journal, position)) throw refusal(`${path} does not belong to the journal`);
+    if (!journalHasEntry(journal.log, position)) throw refusal(`${path} does not belong to the journal`);
   }
   env.log.error('the store is damaged, and is rebuilt from the journal', {
     finding: damage.finding,

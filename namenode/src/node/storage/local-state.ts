@@ -18,7 +18,7 @@ import { LMDB_FILE, openLmdbStore, type ReplaceableLmdbStore, warmUpPageCache } 
 import type { RaftMember } from '../group.js';
 import { Checkpointer } from './checkpointer.js';
 import { callbackToPromise } from './journal-trimmer.js';
-import { localCheckpointIndex, removeLocalCheckpoints, restoreLocalCheckpoint } from './local-checkpoint.js';
+import { localCheckpointIndex, restoreLocalCheckpoint } from './local-checkpoint.js';
 import { RowPrefetchingLog } from './prefetching-log.js';
 import { lmdbRaftSnapshotStore } from './raft-snapshot-store.js';
 import type { NamenodeState, NamenodeStateDeps } from './state.js';
@@ -127,7 +127,6 @@ async function openChecked(
   const { env, directories, history } = deps;
   const readJournal = () => inspectJournal(directories.disk, directories.journal);
   const checkpointIndex = localCheckpointIndex(env.disk, directories.first);
-  await removeLocalCheckpoints(env.disk, directories.first, checkpointIndex);
   const maxBytes = startupStoreCheckBytes(history.current);
   const isThorough = maxBytes === Number.POSITIVE_INFINITY;
   if (isThorough) env.log.info('verifying the whole store after damage or repeated crashes', { directory });
@@ -143,7 +142,7 @@ async function openChecked(
     if (!(error instanceof StoreCorruption)) throw error;
     const journal = readJournal();
     if (journal === undefined || !hasOtherNamenodeIn(journal)) {
-      await restoreLocalCheckpoint(env, directory, journal?.log, error);
+      await restoreLocalCheckpoint(env, directory, journal, error);
       return { ...(await openStore(directory, deps)), isRebuilt: true };
     }
     const opened = await openStore(join(directories.first, PLACEHOLDER), deps);

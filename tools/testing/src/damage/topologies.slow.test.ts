@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
-import { appendFileSync, existsSync, readFileSync, rmSync, truncateSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, truncateSync } from 'node:fs';
 import { userInfo } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { pause } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
@@ -79,7 +79,45 @@ test('a sole namenode rebuilds its store, also after a restore, and drops a brok
   const { code, out } = await call('doctor');
   assert.ok(code !== 0 && /is damaged/.test(out) && !/All data/.test(out), out);
   await sole.stop();
-  await assert.rejects(sole.start().rpc(), /checkpoint-\d+ is damaged too/);
+  await assert.rejects(sole.start().rpc(), /checkpoint-\S+ is damaged too/);
+});
+
+test('a checkpoint is removed with its discarded entries, is never formatted over, and replaces the stores of all name directories', async (t) => {
+  const { members, rfs } = await startCorruptibleMembers(t);
+  const [sole] = members as [CorruptibleMember];
+  const restore = `restore --in-place --conf ${sole.described.dir}/conf`;
+  const runUntilCheckpoint = async (): Promise<void> => {
+    const running = sole.start({}, '-Drfs.journal.max-bytes=1m', '-Drfs.journal.segment.bytes=64k');
+    await running.rpc();
+    await rfs('dfsadmin -safemode forceExit');
+    for (let i = 0; i < 20; i++) await rfs(`fs -setfattr -n user.a -v ${'x'.repeat(16_000)} /kept`);
+    await until('it has a checkpoint', () => running.log.includes('wrote a checkpoint'));
+    await sole.stop();
+    rmSync(sole.storeDirectory, { recursive: true });
+  };
+  await rfs('fs -mkdir /kept /discarded');
+  await sole.stop();
+  await runUntilCheckpoint();
+  const [index] = /^\d+(?= .*discarded)/m.exec(await rfs(`${restore} --dry-run`))!;
+  await rfs(`${restore} --discard-from ${index}`);
+  assert.ok(!existsSync(sole.checkpointFile ?? ''));
+
+  await runUntilCheckpoint();
+  rmSync(join(sole.nameDirectory, 'journal'), { recursive: true });
+  await assert.rejects(sole.start().rpc(), /except for a checkpoint/);
+  for (const name of ['journal', 'store']) rmSync(join(sole.nameDirectory, name), { recursive: true });
+  renameSync(dirname(sole.checkpointFile!), sole.storeDirectory);
+  await rfs(restore);
+
+  const second = `${sole.nameDirectory}2`;
+  mkdirSync(second);
+  await runUntilCheckpoint();
+  const rebuilt = sole.start({}, '--name-dir', `${sole.nameDirectory},${second}`);
+  await rebuilt.rpc();
+  await until('the second directory has a store', () => rebuilt.log.includes(`"directories":["${second}"]`));
+  await sole.stop();
+  await sole.start({}, '--name-dir', second).rpc();
+  assert.deepEqual([await sole.caller.exists('/kept'), await sole.caller.exists('/discarded')], [true, false]);
 });
 
 test('two namenodes with a journal node repair damage, and leave a state mismatch to the operator', async (t) => {

@@ -23,6 +23,7 @@ import { LMDB_FILE } from '../../../store/index.js';
 import type { OfflineCommandEnv } from '../../env.js';
 import { IntegrityHistoryFile } from '../integrity-history-file.js';
 import { callbackToPromise } from '../journal-trimmer.js';
+import { localCheckpointIndex } from '../local-checkpoint.js';
 import { openStateDirectory } from '../state-directory.js';
 import { readClosedStoreLogPosition, startupStoreCheckBytes } from '../store-check.js';
 import { replaceDirectory } from './copy.js';
@@ -80,11 +81,12 @@ export async function restoreNameDirectories(
     isUsable(store) &&
     (journalHasEntry(source.journal.log, store.applied) || store.applied.index > source.journal.log.lastIndex);
   const best = all.map(({ store }) => store).find(fits);
-  // The start deals with a damaged store that no other directory can replace.
-  if (hasStore && best === undefined && !(all[0]?.store instanceof StoreCorruption))
-    throw errorIn(all.map(({ store }) => store)) ?? noStore(source);
-
   const [first] = all as [Found];
+  // The start deals with a store that no other directory can replace, if it is damaged or has a checkpoint.
+  const mayRebuild =
+    first.store instanceof StoreCorruption || localCheckpointIndex(disk, first.directory, source.journal.id) > 0;
+  if (hasStore && best === undefined && !mayRebuild) throw errorIn(all.map(({ store }) => store)) ?? noStore(source);
+
   if (!isUsable(first.journal)) copyNodeMetadataFiles(disk, source.directory, first.directory);
   const indexes: number[] = [];
   for (const { directory, journal, store } of all) {
