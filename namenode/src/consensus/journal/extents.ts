@@ -11,9 +11,11 @@ export interface JournalSegment {
   end: number;
   /** Length of the file. The bytes from `end` on are zeros, preallocated for later writes. */
   reserved: number;
+  /** Set by a read that the disk has failed. */
+  hasUnreadablePage?: true;
 }
 
-export type JournalSegmentFile = Pick<JournalSegment, 'path' | 'file'>;
+export type JournalSegmentFile = Pick<JournalSegment, 'path' | 'file' | 'hasUnreadablePage'>;
 
 /** Entries within this distance in a file share one extent. A lookup scans forward from the start of the extent. */
 const EXTENT_BYTES = 64 << 10;

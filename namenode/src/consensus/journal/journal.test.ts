@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { LogIndex } from '@rfs/base/ids';
-import { LogEntryKind } from '../raft/index.js';
+import { encodeMembership, LogEntryKind, singleNodeMembership } from '../raft/index.js';
 import { JournalCorruption } from './index.js';
 import {
   formatJournalEntries,
@@ -426,6 +426,26 @@ describe('damage and failing disks', () => {
       for (const { damage, firstIndex, lastIndex, hardState } of [journal, opened(disk).journal])
         assert.deepEqual([damage, firstIndex, lastIndex, hardState.vote], [undefined, at + 2, 4, 7]);
     }
+  });
+
+  test('an unreadable end is truncated only if other voters have its entries', () => {
+    const withUnreadableEnd = (others: number[]): SimulatedDisk => {
+      const disk = new SimulatedDisk();
+      const { journal } = opened(disk);
+      const data = encodeMembership({ ...singleNodeMembership(journal.owner), voters: [journal.owner, ...others] });
+      for (const entry of [
+        { ...testLogEntry(1, 1), kind: LogEntryKind.membership, data },
+        testLogEntry(2, 1, 'z'.repeat(5000)),
+      ]) {
+        journal.append([entry], null);
+        disk.runAll();
+      }
+      disk.makeUnreadable(only(disk), 2 * 4096);
+      return disk;
+    };
+    assert.equal(opened(withUnreadableEnd([98, 99])).journal.lastIndex, 1);
+    const sole = withUnreadableEnd([]);
+    for (let start = 0; start < 2; start++) assert.throws(() => opened(sole), /the disk cannot read its end/);
   });
 
   test('a segment is not truncated if much of it is unreadable', () => {

@@ -12,7 +12,8 @@ const UNREADABLE = 0xff;
  * Reads from a segment's file, and returns the number of bytes. A page that the disk cannot read (EIO) yields bytes that
  * fail all checks, so it is damage like any other. Throws JournalCorruption if there are many such pages.
  */
-export function readSegmentBytes({ path, file }: JournalSegmentFile, into: Buffer, position: number): number {
+export function readSegmentBytes(segment: JournalSegmentFile, into: Buffer, position: number): number {
+  const { path, file } = segment;
   const tryRead = (from: number, to: number): number | undefined => {
     try {
       return file.readSync(into.subarray(from, to), position + from);
@@ -29,6 +30,7 @@ export function readSegmentBytes({ path, file }: JournalSegmentFile, into: Buffe
     if (tryRead(from, to) !== undefined) continue;
     if (++failures > MAX_UNREADABLE_PAGES)
       throw new JournalCorruption(path, position + from, 'the disk cannot read it');
+    segment.hasUnreadablePage = true;
     into.fill(UNREADABLE, from, to);
   }
   return length;

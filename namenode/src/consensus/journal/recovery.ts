@@ -1,6 +1,7 @@
 import { MalformedBytes } from '@rfs/base/bytes';
 import type { Disk } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
+import { decodeMembership } from '../raft/index.js';
 import { JournalCorruption, orJournalCorruption } from './corruption.js';
 import type { JournalSegment, JournalSegmentFile } from './extents.js';
 import {
@@ -29,6 +30,10 @@ export interface DetachedSegments {
   readonly cause: JournalCorruption;
 }
 
+/** A read error may pass, and a truncation would then have destroyed the only copy of acknowledged changes. */
+const UNREADABLE_END =
+  'the disk cannot read its end. First see "The journal of a sole namenode is damaged" in docs/guides/emergencies/damaged-member.md';
+
 /**
  * Opens the journal in `directory`: checks that its files are consistent, reads the newest segment, and truncates a
  * broken last write, which it records as a loss. Throws JournalCorruption with file and offset when durable data is missing or corrupt.
@@ -39,6 +44,8 @@ export function recoverJournal(disk: Disk, directory: string): RecoveredJournal 
   if (active === undefined) return undefined;
   let newest = new JournalSegmentContent(active);
   active.end = newest.scan(active.file.size(), true);
+  if (active.hasUnreadablePage && !hasOtherVoters(active, newest))
+    throw new JournalCorruption(active.path, active.end, UNREADABLE_END);
   if (newest.loss !== undefined) writeJournalLossMarker(disk, directory, newest.loss);
   if (active.end === JOURNAL_SEGMENT_HEADER_BYTES && segments.length > 1 && !active.header.reset) {
     // The first batch of this segment never became durable. It may have been meant to replace entries of older
@@ -56,6 +63,11 @@ export function recoverJournal(disk: Disk, directory: string): RecoveredJournal 
   disk.syncDirectorySync(directory);
   removeObsolete(disk, directory, segments);
   return { segments, newest, detached };
+}
+
+function hasOtherVoters({ header }: JournalSegment, { memberships }: JournalSegmentContent): boolean {
+  const data = memberships.at(-1)?.data ?? header.membership;
+  return data.length > 0 && decodeMembership(data).voters.some((voter) => voter !== header.owner);
 }
 
 /** The last index of segment `at` that is still valid. Later segments may have replaced the entries above it. */
