@@ -1,3 +1,4 @@
+import type { FederationState } from '@rfs/namenode/namespace';
 import { isInRetryCache } from '../checkers/history.js';
 import { callIdOf, type LoggedChange } from '../model/commands.js';
 import { REFUSED_OUTCOME } from '../model/model-blocks.js';
@@ -22,13 +23,18 @@ export class AtMostOnceChecker {
   private readonly outcomes = new Map<string, CallAttemptOutcome[]>();
 
   /**
-   * Returns false for an attempt of a call that was carried out before. It must not have changed anything. The exception
-   * of guarantees.md is a first attempt that arrives after both its retry and a move of its path.
+   * Returns false for an attempt of a call that was carried out before. It must not have changed anything. The exceptions
+   * of guarantees.md are a first attempt that arrives after both its retry and a move of its path, and a removed nameservice.
    */
-  isNew(change: LoggedChange, { group, kind, attempt, response, isPart }: CallAttemptOutcome): boolean {
+  isNew(
+    change: LoggedChange,
+    { group, kind, attempt, response, isPart }: CallAttemptOutcome,
+    federation: FederationState | undefined,
+  ): boolean {
+    const removed = federation?.table.nameservices.filter(({ isRemoved }) => isRemoved).map(({ name }) => name);
     const isKnownHere = (before: CallAttemptOutcome): boolean =>
       before.group === group || !(isPart || before.isPart || (attempt === 0 && before.attempt > 0));
-    const earlier = this.of(change).filter(isKnownHere);
+    const earlier = this.of(change).filter((before) => isKnownHere(before) && !removed?.includes(before.group));
     const remembered = earlier.filter((before) => before.kind === kind && isInRetryCache(before));
     // A group that has done a part of the call answers from its own cache.
     const done = remembered.find((before) => before.group === group) ?? remembered[0];

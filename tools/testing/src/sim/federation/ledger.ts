@@ -143,7 +143,7 @@ export class FederationChangeLedger {
       isPart: kind === CommandKind.SET_TIMES && federation?.sharedAt(splitPathComponents(path!)) !== undefined,
       attributesVersion: isChangedAttribute ? group.attributesVersion : 0,
     };
-    if (isElsewhere || isTransient(result) || !this.calls.isNew(change, outcome)) return;
+    if (isElsewhere || isTransient(result) || !this.calls.isNew(change, outcome, federation)) return;
     this.calls.add(change, outcome);
     if (isUnsupported(result)) return;
 
@@ -210,7 +210,7 @@ export class FederationChangeLedger {
       isPart: false,
       attributesVersion: 0,
     };
-    assertInvariant(this.calls.isNew(change, outcome), 'retry cache', () =>
+    assertInvariant(this.calls.isNew(change, outcome, root.machine.federation), 'retry cache', () =>
       describe(root, command, true, 'from the cache'),
     );
     this.calls.add(change, outcome);

@@ -477,7 +477,9 @@ export class SimMemberMachine implements SimMember {
    * A journal node has no state that it could send. So its journal must keep every entry that a voting namenode may
    * still need; entries before the beginning of its journal are excepted.
    */
-  private checkRetention({ firstIndex, membership }: RaftReplicator): void {
+  private checkRetention({ firstIndex, membership, journalChecks }: RaftReplicator): void {
+    // An unreadable header hides the entries up to the end of its segment. They are checked once they are dropped.
+    if (journalChecks.damage?.lastIndex === firstIndex - 1) return;
     for (const member of this.world.members) {
       if (member.isJournalNode || membership === undefined || !this.world.surelyVotes(member.id)) continue;
       const what = (): string => `${this.id} keeps entries from ${firstIndex}, ${member.id} has no more than ${reach}`;
