@@ -42,6 +42,7 @@ import {
   readVersionFile,
 } from '../apache/storage/index.js';
 import { checkNoRollingUpgrade, type ImportProgress, ImportTransactionBatcher } from '../import/index.js';
+import { findUnsetTokenFields } from './hadoop-versions.js';
 import { type CatchUpResult, PreparedStore, removeDryRunLeftovers } from './prepared-store.js';
 
 export type CutoverEnv = OfflineCommandEnv & ApacheEnv;
@@ -85,6 +86,8 @@ export function runCutover(
     if (!isResumed) await checkNobodyHasAdopted(storage, env);
     await checkMigratable(storage);
     await checkWritable(storage);
+    const unset = findUnsetTokenFields(storage);
+    if (unset !== undefined && !isResumed) throw new StartRefused(unset);
     await rehearseStart?.();
     await removeDryRunLeftovers(storage);
     const target = await openRemoteImportStore(storage, env, lifecycle, isResumed);

@@ -1,10 +1,12 @@
 import assert from 'node:assert/strict';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { openApacheStorage } from '../apache/storage/index.js';
 import { createTestNameDirectories, testApacheEnv } from '../apache/storage/storage.fixture.js';
 import { checkHadoopVersions } from './hadoop-versions.js';
+import { StoppedNamenodeFixture } from './stopped-namenode.fixture.js';
 
 test('the check demands tokens for old datanodes, and warns of untested and unknown versions', async (t) => {
   const beans = [{ SoftwareVersion: '3.2.4', LiveNodes: JSON.stringify({ dn1: { version: '3.1.1.3.1.0.0-78' } }) }];
@@ -27,4 +29,15 @@ test('the check demands tokens for old datanodes, and warns of untested and unkn
   assert.match(warnings.join(), /3\.2\.4 is untested/);
   beans.pop();
   assert.match((await check('all')).warnings.join(), /are unknown: .*jmx cannot be read/);
+});
+
+test('the cutover of an old cluster demands the fields of block tokens before it fences Apache', async (t) => {
+  const namenode = new StoppedNamenodeFixture(t);
+  for (const path of ['a', 'b'].map((name) => namenode.path(name, 'current', 'VERSION')))
+    writeFileSync(path, readFileSync(path, 'utf8').replace(/layoutVersion=.*/, 'layoutVersion=-64'));
+  namenode.settings['dfs.block.access.token.enable'] = 'true';
+  await assert.rejects(namenode.adopt(), /Hadoop 3\.0 and 3\.1.*Set rfs\.block\.access\.token\.fields/);
+  assert.equal((await openApacheStorage(namenode.config)).version.isFenced, false);
+  namenode.settings['rfs.block.access.token.fields'] = 'all';
+  await namenode.adopt();
 });

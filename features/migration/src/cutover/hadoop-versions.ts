@@ -3,7 +3,7 @@ import { namenodeOptions as options } from '@rfs/base/config';
 import { configuredHttpAddresses, describeFetchError, HttpClient } from '@rfs/client/http';
 import { ownNameservice } from '@rfs/client/namenodes';
 import { rpcAddress } from '@rfs/namenode/node';
-import { LayoutFeature, layoutSupports } from '@rfs/protocol/layout-versions';
+import { formatLayoutVersion, LayoutFeature, layoutSupports } from '@rfs/protocol/layout-versions';
 import { blockTokenFormatOf, findBlockTokenIncompatibility } from '@rfs/protocol/tokens';
 import type { ApacheEnv, ApacheStorage } from '../apache/storage/index.js';
 
@@ -17,22 +17,44 @@ export async function checkHadoopVersions(
   env: ApacheEnv,
 ): Promise<{ readonly refusals: string[]; readonly warnings: string[] }> {
   const { config } = storage;
-  const hasTokens = config.get(options.blockTokens);
   const versions = await fetchVersions(storage, env);
   if (typeof versions === 'string') {
     const unknown = [`the Hadoop versions of the datanodes are unknown: ${versions}. Run the check while Apache runs`];
-    const mayBeOld = !layoutSupports(storage.version.layoutVersion, LayoutFeature.SNAPSHOT_MODIFICATION_TIME);
-    return hasTokens && mayBeOld ? { refusals: unknown, warnings: [] } : { refusals: [], warnings: unknown };
+    return mayRefuseTokens(storage) ? { refusals: unknown, warnings: [] } : { refusals: [], warnings: unknown };
   }
   const format = blockTokenFormatOf(config);
+  const incompatible = config.get(options.blockTokens)
+    ? versions.flatMap((version) => findBlockTokenIncompatibility(format, version) ?? [])
+    : [];
+  const unset = findUnsetTokenFields(storage);
   return {
-    refusals: hasTokens ? versions.flatMap((version) => findBlockTokenIncompatibility(format, version) ?? []) : [],
+    refusals: incompatible.length === 0 && unset !== undefined ? [unset] : incompatible,
     warnings: versions
       .filter((version) => !TESTED_LINES.some((line) => version.startsWith(`${line}.`)))
       .map(
         (version) => `The migration of Hadoop ${version} is untested. Try it and the rollback on a test cluster first.`,
       ),
   };
+}
+
+/**
+ * Why the cutover needs the operator to choose the fields of block tokens; otherwise undefined. It cannot ask Apache's
+ * stopped namenodes for the versions of the datanodes, and the layout does not distinguish 3.1.3 from 3.1.4.
+ */
+export function findUnsetTokenFields(storage: ApacheStorage): string | undefined {
+  const { key } = options.blockTokenFields;
+  if (!mayRefuseTokens(storage) || storage.config.explicitKeys().includes(key)) return undefined;
+  return (
+    `the datanodes of a cluster with ${formatLayoutVersion(storage.version.layoutVersion)} may refuse the block tokens of rfs. ` +
+    `Set ${key} in hdfs-site.xml on all machines: to hadoop-2 for datanodes before 2.10, ` +
+    'to hadoop-3 for 3.0 to 3.1.3, 3.2.0 and 3.2.1, and otherwise to all'
+  );
+}
+
+function mayRefuseTokens({ config, version }: ApacheStorage): boolean {
+  return (
+    config.get(options.blockTokens) && !layoutSupports(version.layoutVersion, LayoutFeature.SNAPSHOT_MODIFICATION_TIME)
+  );
 }
 
 /**
