@@ -50,7 +50,11 @@ export class CertificateWatcher {
         },
       );
     } catch (error) {
-      throw new StartRefused(`the certificate in ${this.names} cannot be used: ${(error as Error).message}`);
+      const reason = (error as Error).message.replace(
+        'mac verify failure',
+        'the password is wrong, or the file is damaged',
+      );
+      throw new StartRefused(`the certificate in ${this.names} cannot be used: ${reason}`);
     }
   }
 

@@ -1,5 +1,10 @@
 import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
+import { systemClock } from '../system/index.js';
+import { CertificateWatcher } from './certificate-watcher.js';
 import { trustedCertificatesOf } from './trust-store.js';
 
 /** openssl pkcs12 -export -nokeys -iter 2 -passout pass:päss€ */
@@ -38,4 +43,12 @@ test('an unencrypted PKCS12 trust store is read without a password, but not with
   assert.equal(trustedCertificatesOf(UNENCRYPTED).length, 1);
   for (const password of ['wrong', 'wröng'])
     assert.throws(() => trustedCertificatesOf(UNENCRYPTED, password), /MAC could not be verified/);
+});
+
+test('a PKCS12 keystore with a wrong password is refused with that cause', (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-keystore-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const pfx = join(directory, 'server.p12');
+  writeFileSync(pfx, ENCRYPTED);
+  assert.throws(() => new CertificateWatcher({ pfx }, systemClock, 'wrong'), /server\.p12 .* the password is wrong/);
 });

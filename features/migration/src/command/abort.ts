@@ -1,14 +1,14 @@
 import type { Command } from '@rfs/cli/contract';
 import { createSystemRuntime, explainStartFailure, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
 import { type AbortCutoverResult, abortCutover } from '../cutover/index.js';
+import { START_APACHE } from './export.js';
 
 const RESULTS: Readonly<Record<AbortCutoverResult, string>> = {
   'not-begun': "No cutover is in progress, and nothing was changed. Apache's namenodes can start.",
   undone: "The cutover is aborted. Apache's images and edits are unchanged, and its namenodes can start.",
   exported:
     'The cutover is aborted. The journal nodes were already fenced, so Apache has a new image and an empty ' +
-    'journal.\n' +
-    "Start Apache's namenode here. On each other namenode, first run: hdfs namenode -bootstrapStandby -force",
+    `journal.\n${START_APACHE}`,
 };
 
 const ABORT = {

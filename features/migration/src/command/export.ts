@@ -5,9 +5,13 @@ import { reportCommandError, UsageError } from '@rfs/cli/options';
 import { formatLayoutVersion, NEWEST_LAYOUT_VERSION, OLDEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
 import { exportToApache, type RollbackExportReport } from '../cutover/rollback.js';
 
+/** How Apache starts from an exported image. */
+export const START_APACHE =
+  "Start Apache's namenode here. With HA, start its ZKFC, or run: hdfs haadmin -transitionToActive ID\n" +
+  'On each other namenode, first run: hdfs namenode -bootstrapStandby -force';
+
 const NEXT_STEPS =
-  "Now start Apache's namenode here. On each other namenode, first run: hdfs namenode -bootstrapStandby " +
-  '-force\n' +
+  `${START_APACHE}\n` +
   'Do not start any rfs namenode again. To migrate again later, first remove all but "current" and ' +
   '"in_use.lock" from the\n' +
   'name directories of all namenodes, and empty those of rfs journalnode. A remote store must be empty.\n';

@@ -68,6 +68,7 @@ export async function abortCutover(config: Config, system: OfflineCommandEnv): P
   );
   if (aborted !== undefined) return aborted;
   // Unfencing discards the edits that journal nodes received while they were being fenced. So Apache needs an image that has them all.
+  system.log.info('the journal nodes are fenced, so the abort finishes the cutover and then rolls it back');
   await runCutover(config, system, ignore);
   await exportToApache(config, system, { force: false }, ({ obstacles }) => {
     for (const { text } of obstacles) system.log.warn(text);
