@@ -29,9 +29,9 @@ async function start(t: TestContext, ...words: readonly string[]) {
     current: join(directory, 'name', 'current'),
     rfs: (...args: readonly string[]) => runRfs(args, { HADOOP_CONF_DIR: conf }),
     namenode: (...args: readonly string[]) => runRfs(['namenode', '--conf', join(directory, 'conf'), ...args]),
-    kill: async () => {
-      for (const { pid } of namenodes) killHard(pid);
-      await until('the namenodes have ended', () => !namenodes.some(({ pid }) => isProcessAlive(pid)));
+    kill: async (killed = namenodes) => {
+      for (const { pid } of killed) killHard(pid);
+      await until('the namenodes have ended', () => !killed.some(({ pid }) => isProcessAlive(pid)));
     },
   };
 }
@@ -54,9 +54,12 @@ test('an export after a crash has what only the journal has, can be repeated, an
   assert.match((await namenode('--export', '--force')).err, /Apache has reached transaction 1000/);
 });
 
-test('a member of a group that was not in safe mode is exported only with --force', async (t) => {
-  const { namenode, kill, current } = await start(t, '--namenodes', '3');
-  await kill();
+test('a member of a group is exported only after all have stopped, and without safe mode only with --force', async (t) => {
+  const { cluster, namenode, kill, current } = await start(t, '--namenodes', '3');
+  const { namenodes } = cluster.description;
+  await kill(namenodes.slice(0, 1));
+  assert.match((await namenode('--export', '--force')).err, /the rfs namenode .* is running/);
+  await kill(namenodes.slice(1));
   const { code, out } = await namenode('--export');
   assert.match(out, /may lack the latest changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
   assert.deepEqual([code, existsSync(current)], [1, false]);

@@ -16,6 +16,7 @@ import {
 } from '@rfs/namenode/node';
 import { NEWEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
 import { logInDaemon } from '@rfs/protocol/rpc';
+import { checkRfsStopped } from '../apache/storage/index.js';
 import type { RollbackObstacle, SavedImage } from '../export/index.js';
 import { datanodesWithCompressedReplicas } from '../server/compressed-replicas.js';
 
@@ -86,6 +87,7 @@ export async function exportToApache(
       );
     }
     const env = { ...system, ...logInDaemon(config, 'namenode', rpcAddress(config).host, system, lifecycle) };
+    if (!isSoleVoter) await checkRfsStopped(config, env);
     const marker = join(directories.first, NODE_METADATA_FILES.exported);
     await checkHandBackToApache(config, env, namespace, force || env.disk.exists(marker));
     const keyIntervalMs = config.get(options.tokenKeyIntervalMs);

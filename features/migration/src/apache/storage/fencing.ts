@@ -31,26 +31,46 @@ export async function checkApacheStopped(config: Config, own: Address, env: Apac
     if (holder !== undefined) throw new StartRefused(`${path} is locked by ${holder}. Stop that namenode first`);
   }
   const nameservice = ownNameservice(config) ?? '';
-  const ids = config.suffixed(options.namenodeIds, nameservice);
-  if (ids === undefined) return checkNobodyListens(own, env);
-  const checks = ids.map(async (id) => {
-    const address = config.suffixed(options.namenodeRpcAddress, nameservice, id);
-    if (address === undefined) return;
-    const named = `${id} at ${formatAddress(address)}`;
-    const status = await callOnNewConnection(env, address, protocols.haService, 'getServiceStatus', {});
+  if (config.suffixed(options.namenodeIds, nameservice) === undefined) return checkNobodyListens(own, env);
+  for (const { named, status } of await probeNamenodes(config, env)) {
     if (!isFailure(status)) {
-      if (status.rfsIsRfs) return;
+      if (status.rfsIsRfs) continue;
       throw new StartRefused(`Apache's namenode ${named} is running and can still write. Stop it and its ZKFC first`);
     }
     // An unreachable namenode is tolerated if there are journal nodes, because fencing them rejects its edits.
     if (hasSubcode(status, 'CONNECTION_REFUSED') || (status.code === 'ConnectException' && journal !== undefined))
-      return;
+      continue;
     throw new StartRefused(
       `Apache's namenode ${named} may still be running: ${status.message}. Stop it. If it is permanently lost, ` +
         `remove it from ${options.namenodeIds.key}.${nameservice}`,
     );
+  }
+}
+
+/** Throws StartRefused if an rfs namenode responds at an address of the HA configuration. */
+export async function checkRfsStopped(config: Config, env: ApacheEnv): Promise<void> {
+  for (const { named, status } of await probeNamenodes(config, env)) {
+    if (isFailure(status) || !status.rfsIsRfs) continue;
+    throw new StartRefused(
+      `the rfs namenode ${named} is running, and would serve alongside Apache. ` +
+        'Stop all namenodes and journal nodes of rfs, and export on the last leader',
+    );
+  }
+}
+
+/** Asks each namenode of the HA configuration for its state. */
+function probeNamenodes(config: Config, env: ApacheEnv) {
+  const nameservice = ownNameservice(config) ?? '';
+  const probes = (config.suffixed(options.namenodeIds, nameservice) ?? []).flatMap((id) => {
+    const address = config.suffixed(options.namenodeRpcAddress, nameservice, id);
+    if (address === undefined) return [];
+    const named = `${id} at ${formatAddress(address)}`;
+    return callOnNewConnection(env, address, protocols.haService, 'getServiceStatus', {}).then((status) => ({
+      named,
+      status,
+    }));
   });
-  await Promise.all(checks);
+  return Promise.all(probes);
 }
 
 /** Without HA, Apache responds to this call with an exception. */

@@ -11,6 +11,7 @@ export { editsAfter, MissingEditsError } from './edit-log.js';
 export {
   checkApacheStopped,
   checkJournalNodesRespond,
+  checkRfsStopped,
   fenceApache,
   fenceIfStale,
   isFenced,

@@ -10,7 +10,7 @@ import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
 import type { ReplySink } from '@rfs/protocol/service';
 import { newestImage, openApacheStorage } from './directories.js';
-import { checkApacheStopped, fenceApache, fenceIfStale, unfenceApache } from './fencing.js';
+import { checkApacheStopped, checkRfsStopped, fenceApache, fenceIfStale, unfenceApache } from './fencing.js';
 import { QJOURNAL_PROTOCOL } from './journal-node.js';
 import { JournalQuorumClient } from './quorum.js';
 import { checkNotAlreadyExported } from './save-image.js';
@@ -214,7 +214,9 @@ test("Apache counts as running while a directory is locked, or another namenode 
   await assert.rejects(checkApacheStopped(config, NOWHERE, testApacheEnv), /in_use.lock is locked by \d+@/);
   await lock.release();
   await assert.rejects(checkApacheStopped(config, NOWHERE, testApacheEnv), /Apache's namenode nn2 at \S+ is running/);
+  await checkRfsStopped(config, testApacheEnv);
   rfsIsRfs = true;
+  await assert.rejects(checkRfsStopped(config, testApacheEnv), /the rfs namenode nn2 at \S+ is running/);
   await checkApacheStopped(config, NOWHERE, testApacheEnv);
 });
 
