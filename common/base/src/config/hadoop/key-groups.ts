@@ -168,7 +168,7 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   group('missing', 'A failed name directory is restored only at the next start.', 'dfs.namenode.name.dir.restore'),
   group(
     'missing',
-    'There is no secondary or backup namenode, and no older image is kept. For redundancy, use more name directories or namenodes.',
+    'There is no secondary or backup namenode, and at most one older checkpoint is kept. For redundancy, use more name directories or namenodes.',
     `dfs.namenode.checkpoint.dir dfs.namenode.checkpoint.edits.dir dfs.namenode.secondary.* dfs.namenode.backup.*
     dfs.namenode.num.checkpoints.retained dfs.namenode.legacy-oiv-image.dir`,
   ),
