@@ -183,14 +183,14 @@ def torn_tail(cluster, load, single, count):
         cluster.whole()
     ok(f"{count} journals with torn ends were started from")
     name, segment = stopped_journal(cluster, single)
-    os.truncate(segment, len(written(segment)) * 3 // 4)
     log = f"{cluster.directory}/logs/{name}.log"
-    until("the one without some of what it had acknowledged refuses to start", lambda: refusals(log) >= 2)
+    before = reported_losses(log)
+    os.truncate(segment, len(written(segment)) * 3 // 4)
+    until("the one without some of what it had acknowledged reports the loss", lambda: reported_losses(log) > before)
     load.going()
-    shutil.rmtree(f"{cluster.node(name)['dir']}/name")
     cluster.whole()
     load.stop()
-    ok("a journal that lost what was durable is not started from; without its directory the node joins again")
+    ok("a member whose journal has lost durable entries recovers them from the others")
 
 
 def full_disk(cluster, load, single, count):
@@ -230,10 +230,9 @@ def stopped_journal(cluster, single):
     return name, max((f"{directory}/{file}" for file in os.listdir(directory)), key=os.path.getmtime)
 
 
-def refusals(log):
+def reported_losses(log):
     with open(log) as file:
-        text = file.read()
-    return text.count("entries that were on disk are lost") + text.count("proves that this byte was durable")
+        return file.read().count("the journal has lost a write")
 
 
 def written(path):
