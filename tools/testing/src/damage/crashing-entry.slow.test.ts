@@ -1,8 +1,10 @@
+// Needs the features: backup
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { RFS_PROGRAM_PATH, runRfs, until } from '../cluster/index.js';
+import { RecoveryGuideRunner } from '../recovery/guide.fixture.js';
 import { startCorruptibleMembers } from './members.fixture.js';
 
 const WITH_BUG = { NODE_OPTIONS: `--import=${new URL('./crashing-entry.fixture.js', import.meta.url)}` };
@@ -24,16 +26,20 @@ for (const count of ['1', '3']) {
     );
     for (const member of members) await member.stop('SIGKILL');
 
-    const restore = (...words: string[]) =>
-      runRfs(['restore', '--in-place', '--conf', join(chosen.described.dir, 'conf'), ...words], WITH_BUG);
-    const culprit = (await restore('--dry-run')).out.trim().split('\n').at(-1)!;
+    const environment = { ...WITH_BUG, HADOOP_CONF_DIR: join(chosen.described.dir, 'conf') };
+    const restore = (...words: string[]) => runRfs(['restore', '--in-place', ...words], environment);
+    const words = { INDEX: '' };
+    const guide = new RecoveryGuideRunner('A log entry crashes every namenode', words);
+    const trace = await guide.run('rfs restore --in-place --dry-run', environment, null);
+    const culprit = trace.trim().split('\n').at(-1)!;
     assert.match(culprit, /^\d+ \S+Z \S+ MKDIRS "\/fatal"$/);
     assert.match((await restore('--discard-from', '2')).err, /already contains entry 2/);
     assert.match((await restore('--discard-from', '9999')).err, /ends with entry/);
-    for (const flags of [['--dry-run'], []]) {
-      const { code, out, err } = await restore('--discard-from', culprit.split(' ')[0]!, ...flags);
-      assert.ok(code === 0 && out.includes(culprit) && !out.includes('/kept'), out + err);
-    }
+    words.INDEX = culprit.split(' ')[0]!;
+    const { out: listed } = await restore('--discard-from', words.INDEX, '--dry-run');
+    for (const out of [listed, await guide.run('rfs restore --in-place --discard-from', environment)])
+      assert.ok(out.includes(culprit) && !out.includes('/kept'), out);
+    guide.checkAllRan();
 
     for (const { nameDirectory } of others) {
       for (const name of readdirSync(nameDirectory))

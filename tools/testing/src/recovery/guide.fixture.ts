@@ -24,8 +24,12 @@ export class RecoveryGuideRunner {
     this.replacements = replacements;
   }
 
-  /** Runs the first command that begins like this. Returns its output, if it ends with the exit code. */
-  async run(beginning: string, environment: Readonly<Record<string, string>>, exitCode = 0): Promise<string> {
+  /** Runs the first command that begins like this. Returns its output, if it ends with the exit code (null for a signal). */
+  async run(
+    beginning: string,
+    environment: Readonly<Record<string, string>>,
+    exitCode: number | null = 0,
+  ): Promise<string> {
     const command = this.commands.find((each) => each.startsWith(beginning));
     assert.ok(command !== undefined, `the section has no command that begins with "${beginning}"`);
     this.ran.add(command);
