@@ -74,7 +74,8 @@ export function openIntegrityHistory(
   lifecycle: Lifecycle,
 ): IntegrityHistoryFile {
   const history = new IntegrityHistoryFile(directory, log);
-  const before = history.current;
+  // Restoring this must also remove a field that the start has added.
+  const before = { ...history.current, bootId: history.current.bootId };
   history.update(integrityHistoryAtStart(before, Math.floor(clock.nowMs()), bootId()));
   const atStart = history.current;
   lifecycle.add('integrity history', () => history.update(history.current === atStart ? before : { isRunning: false }));
