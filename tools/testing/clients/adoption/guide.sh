@@ -23,7 +23,7 @@ follow() {
   local line
   while read -r line; do
     case $(sed 's/ \+#.*//' <<< "$line") in
-      'hdfs --daemon stop namenode' | '# Stop all namenodes'*) stop TERM nn ;;
+      'hdfs --daemon stop namenode' | '# Stop all '*) stop TERM nn ;;
       'hdfs --daemon start namenode') start nn apache "$CONF" $NAMENODE; wait_for while_running serves 1 ;;
       'rfs namenode --adopt') start nn ours "$CONF" namenode --adopt; wait_for while_running serves 1 ;;
       rfs\ *) eval "\"\$rfs\" ${line#rfs }" > said 2>&1 < /dev/null || wrong "$line: $(cat said)" ;;
