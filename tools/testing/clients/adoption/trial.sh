@@ -51,7 +51,7 @@ wait_for while_running holds
 metric=$(curl -sf "http://127.0.0.1:$http/metrics" | grep "^rfs_trial_held_bytes") || true
 [ "${metric##* }" = 4194304 ] || wrong "the metrics do not show the trial: $metric"
 # This comes last, because the trash also keeps the files that rfs doctor writes and deletes.
-{ "$rfs" doctor || true; } | grep 'in its trial period since.*about 4 MB' > /dev/null || wrong "doctor does not show the trial"
+{ "$rfs" doctor || true; } | grep 'in its trial period since.*about 4.0 MiB' > /dev/null || wrong "doctor does not show the trial"
 ok "rfs's datanode runs on Apache's disk and keeps deleted replicas too; adopt, doctor and the metrics count them"
 
 "$rfs" fs -appendToFile data /kept
