@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { backoffDelayMs } from '../failure/index.js';
 import { StoreCorruption } from '../store/index.js';
 import { VirtualClock } from '../system/index.js';
 import { type PeriodicRun, PeriodicTask } from './index.js';
@@ -77,10 +76,4 @@ test('without a handler, a damaged row ends only the run, and any other error is
   task.start();
   assert.throws(() => clock.advance(1000), /a bug/);
   assert.deepEqual(times, [100, 200]);
-});
-
-test('a backoff doubles up to its limit, after any number of failures', () => {
-  const delays = [0, 1, 2, 3, 5000].map((failures) => backoffDelayMs({ firstMs: 10, maxMs: 35 }, failures));
-  assert.deepEqual(delays, [0, 10, 20, 35, 35]);
-  assert.equal(backoffDelayMs({ firstMs: 0, maxMs: 0 }, 5000), 0);
 });

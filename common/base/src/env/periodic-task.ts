@@ -37,6 +37,7 @@ export class PeriodicTask {
   private timer: Timer | undefined;
   private run: Run | undefined;
   private failures = 0;
+  private latestEnd: Promise<void> | undefined;
 
   /** @param intervalMs a function is called each time that a run is scheduled */
   constructor(
@@ -55,6 +56,11 @@ export class PeriodicTask {
     return this.timer !== undefined || this.run !== undefined;
   }
 
+  /** For work that returns a promise: resolves when the latest run has ended, even if it has failed or the task was stopped. */
+  get settled(): Promise<void> | undefined {
+    return this.latestEnd;
+  }
+
   /** Schedules the first run after one interval. Does nothing if the task is started. */
   start(): this {
     if (!this.isStarted) this.timer = this.clock.setTimer(this.delayMs(), () => this.runNow());
@@ -71,7 +77,7 @@ export class PeriodicTask {
     this.timer = undefined;
     const run: Run = new Run((error) => this.ended(run, error));
     this.run = run;
-    run.execute(this.work);
+    this.latestEnd = run.execute(this.work) ?? this.latestEnd;
     return this;
   }
 
@@ -128,15 +134,16 @@ class Run implements PeriodicRun {
     this.controller.abort();
   }
 
-  execute(work: PeriodicWork): void {
+  execute(work: PeriodicWork): Promise<void> | undefined {
     let result: unknown;
     try {
       result = work(this);
     } catch (error) {
       this.end(error as Error);
-      return;
+      return undefined;
     }
-    if (result instanceof Promise) result.then(() => this.end(), this.end);
-    else if (!this.isDeferred) this.end();
+    if (result instanceof Promise) return result.then(() => this.end(), this.end);
+    if (!this.isDeferred) this.end();
+    return undefined;
   }
 }

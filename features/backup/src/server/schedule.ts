@@ -51,7 +51,6 @@ export class BackupSchedule {
   private error: string | undefined;
   private hasListed = false;
   private readonly task: PeriodicTask;
-  private round: Promise<unknown> = Promise.resolve();
   private stream: Readable | undefined;
 
   constructor(deps: BackupScheduleDeps, settings: BackupScheduleSettings) {
@@ -63,7 +62,7 @@ export class BackupSchedule {
       this.error = reason;
       deps.log.error('a scheduled backup failed and will be retried', { directory, reason });
     };
-    this.task = new PeriodicTask(deps.clock, pauseMs, () => this.beginRound(), { onFailure });
+    this.task = new PeriodicTask(deps.clock, pauseMs, () => this.runRound(), { onFailure });
   }
 
   /** Undefined until the backup directory has been listed. */
@@ -75,23 +74,19 @@ export class BackupSchedule {
 
   /** Runs one round now, and repeats until the schedule is closed. Resolves after the first round. */
   async run(): Promise<void> {
-    this.task.runNow();
-    await this.round;
+    await this.task.runNow().settled;
   }
 
   /** Stops the schedule, and aborts a running backup. */
   async close(): Promise<void> {
     this.task.stop();
     this.stream?.destroy();
-    await this.round;
+    await this.task.settled;
   }
 
-  private beginRound(): Promise<void> {
-    const round = this.catchUp().then(() => {
-      this.error = undefined;
-    });
-    this.round = Promise.allSettled([round]);
-    return round;
+  private async runRound(): Promise<void> {
+    await this.catchUp();
+    this.error = undefined;
   }
 
   private async catchUp(): Promise<void> {

@@ -1,5 +1,5 @@
 import { basename, join } from 'node:path';
-import { type Clock, type Disk, type PeriodicRun, PeriodicTask } from '@rfs/base/env';
+import { type Clock, type Disk, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { StoreCorruption } from '@rfs/base/store';
 import type { RaftReplicator } from '../../consensus/replicator/index.js';
@@ -56,17 +56,12 @@ export class Checkpointer {
   private failure: { readonly reason: string; readonly retryMs: number } | undefined;
   /** A crash or a restore may have left other checkpoints behind. */
   private mayHaveLeftovers = true;
-  private running: Promise<void> = Promise.resolve();
 
   constructor(deps: CheckpointerDeps) {
     this.deps = deps;
     this.redundantIndex = deps.directories.checkpointIndex;
     this.localIndex = localCheckpointIndex(deps.disk, deps.directories.first, deps.member.journalChecks.id);
-    const run = ({ signal }: PeriodicRun): Promise<void> => {
-      this.running = this.writeDue(signal);
-      return this.running;
-    };
-    this.task = new PeriodicTask(deps.clock, CHECK_MS, run, {
+    this.task = new PeriodicTask(deps.clock, CHECK_MS, ({ signal }) => this.writeDue(signal), {
       backoff: { firstMs: CHECK_MS, maxMs: RETRY_MS },
       onFailure: (error) => deps.log.warn('the checkpoints could not be maintained', { error }),
     });
@@ -95,7 +90,7 @@ export class Checkpointer {
   /** Abandons a running checkpoint, and waits until it no longer uses the store. */
   async close(): Promise<void> {
     this.task.stop();
-    await Promise.allSettled([this.running]);
+    await this.task.settled;
   }
 
   start(): void {
