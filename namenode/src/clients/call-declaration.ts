@@ -10,7 +10,7 @@ import {
 } from '../namespace/index.js';
 import type { AuditRule } from './audit/rule.js';
 
-/** Runs the remaining stages of a call (node/call-path.ts). `sink` gets exactly one response. */
+/** Runs the remaining stages of a call (node/services/call-path.ts). `sink` gets exactly one response. */
 export type ServeCall = (
   method: ClientMethod,
   request: unknown,

@@ -23,7 +23,7 @@ import type { StoreLocation } from '../store/index.js';
 import { blockManagerConfig, defaultStoragePolicy } from './config.js';
 import type { NamenodeEnv } from './env.js';
 import { fetchClusterIdentity } from './federation/root-group.js';
-import { openRaftMember, type RaftMember } from './group.js';
+import { openRaftMember, type RaftMember } from './member/group.js';
 import type { NodeConfig } from './node-config.js';
 import { rpcAddress } from './ports/addresses.js';
 import { checkNotExportedToApache } from './storage/directories/files.js';

@@ -43,8 +43,8 @@ import { ForwardedCallHandler } from '../routing/forwarded-calls.js';
 import type { RoutedCall } from '../routing/routed-call.js';
 import type { CallRouter, ForwardCallback, LeaderForwarder } from '../routing/router.js';
 import { MemoryStore, VerifiedStore } from '../store/index.js';
-import { callQueueSettings } from './call-queue-config.js';
-import { Services } from './services.js';
+import { callQueueSettings } from './services/call-queue-config.js';
+import { Services } from './services/services.js';
 
 /** The response that a client gets. */
 export interface TestCallResponse<Response> {

@@ -1,15 +1,14 @@
 export type { RestoreLossReportLine } from '../admin/index.js';
 export type { BackupSummary } from '../federation/index.js';
 export { findApacheNameDirectories } from './apache-directories.js';
-export { openAuditFile } from './audit.js';
-export { clusterSecretPath, openClusterSecret, writeSecureClusterMarker } from './cluster-secret.js';
 export type { ServiceConfig } from './config.js';
 export { defaultStoragePolicy, trashSettings } from './config.js';
 export { openDataProcess } from './data-process/launcher.js';
 export type { NamenodeEnv, OfflineCommandEnv } from './env.js';
 export type { FeatureOpenContext, FeatureStartContext, NamenodeFeature, StartedFeature } from './feature.js';
 export { startJournalNode } from './journal-node.js';
-export { type AssembledMember, assembleMember, type StateReplication } from './member.js';
+export { clusterSecretPath, openClusterSecret, writeSecureClusterMarker } from './member/cluster-secret.js';
+export { type AssembledMember, assembleMember, type StateReplication } from './member/member.js';
 export { checkFeatureSettings, missingFeatureRouteRefusal } from './missing-features.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { nodeConfigOf } from './node-config.js';
@@ -37,7 +36,8 @@ export {
 export { listDiscardableEntries, traceUnappliedEntries } from './offline/unapplied-entries.js';
 export { UnpackedBackup } from './offline/unpacked-backup.js';
 export { httpAddress, memberPortAddress, rpcAddress, serviceRpcAddress } from './ports/addresses.js';
-export { Services } from './services.js';
+export { openAuditFile } from './services/audit.js';
+export { Services } from './services/services.js';
 export {
   CUTOVER_MARKER,
   checkNotExportedToApache,

@@ -18,11 +18,11 @@ import {
 import { addRaftGroupProtocol } from '../consensus/peers/index.js';
 import { addHaProtocol, NamenodeMetrics, openNamenodeHttpPort } from '../endpoints/index.js';
 import { NEWEST_LOG_VERSION } from '../namespace/index.js';
-import { mustRejoinRaftGroup } from './conflicting-groups.js';
 import type { NamenodeEnv } from './env.js';
-import { openRaftMember, startRaftGroupJoiner } from './group.js';
-import { withJournalRepair } from './journal-repair.js';
 import { logInMember } from './login.js';
+import { mustRejoinRaftGroup } from './member/conflicting-groups.js';
+import { openRaftMember, startRaftGroupJoiner } from './member/group.js';
+import { withJournalRepair } from './member/journal-repair.js';
 import type { RunningNamenode } from './node.js';
 import type { NodeConfig } from './node-config.js';
 import { httpAddress, rpcAddress } from './ports/addresses.js';

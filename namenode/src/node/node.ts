@@ -3,22 +3,22 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
 import { checkNoApacheFileSystem, mayBootstrap } from './bootstrap.js';
-import { mustRejoinRaftGroup } from './conflicting-groups.js';
 import { openNamenodeCore } from './core.js';
 import { startEcConversionCleaner } from './ec-conversion-cleaner.js';
 import type { NamenodeEnv } from './env.js';
 import type { FeatureProvidedDeps, NamenodeFeature } from './feature.js';
 import { runSpareNamenode, waitForSpareAssignment } from './federation/spare.js';
-import { startRaftGroupJoiner, transferLeadership } from './group.js';
-import { withJournalRepair } from './journal-repair.js';
 import { logInMember } from './login.js';
+import { mustRejoinRaftGroup } from './member/conflicting-groups.js';
+import { startRaftGroupJoiner, transferLeadership } from './member/group.js';
+import { withJournalRepair } from './member/journal-repair.js';
 import { checkFeatureSettings } from './missing-features.js';
 import type { NodeConfig } from './node-config.js';
 import { discardRestoredState } from './offline/stopped-node.js';
-import { openServices } from './open-services.js';
 import { openHttpServer } from './ports/http-server.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { type ListenAddress, openRpcServer } from './ports/rpc-server.js';
+import { openServices } from './services/open-services.js';
 import type { NamenodeStateListener } from './storage/state.js';
 
 export interface RunningNamenode {

@@ -1,13 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
-import {
-  type CallRecorders,
-  checkRequestSize,
-  countAndAuditCall,
-  createPathRedactingSink,
-  type ServeCall,
-} from '../../clients/index.js';
+import { type CallRecorders, countAndAuditCall, createPathRedactingSink, type ServeCall } from '../../clients/index.js';
 import type { FederationState } from '../../namespace/index.js';
 import { callTraitsOf } from '../../routing/index.js';
 import { runTask, type Task } from '../../runtime/index.js';
@@ -53,10 +47,8 @@ export class FederationRouter {
       local(method, request, context, sink);
       return;
     }
-    const refusal =
-      federation.self < 0 ? notAdded(federation.participation.name) : checkRequestSize(method, request as object);
-    if (refusal !== undefined) {
-      sink.fail(refusal);
+    if (federation.self < 0) {
+      sink.fail(notAdded(federation.participation.name));
       return;
     }
     const call = new FederatedCall(this.deps, local, method, request, context);

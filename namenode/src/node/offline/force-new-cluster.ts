@@ -8,8 +8,8 @@ import {
   type StoredCheckpoint,
 } from '../../consensus/replicator/index.js';
 import { CommandKind, type CommandMessage, LogCommandEncoder } from '../../namespace/index.js';
-import { clusterSecretPath, openClusterSecret } from '../cluster-secret.js';
 import type { OfflineCommandEnv } from '../env.js';
+import { clusterSecretPath, openClusterSecret } from '../member/cluster-secret.js';
 import { nodeConfigOf } from '../node-config.js';
 import { JOURNAL_DIRECTORY_NAME } from '../storage/directories/files.js';
 import { IntegrityHistoryFile } from '../storage/integrity-history-file.js';

@@ -9,7 +9,7 @@ import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 import type { FeatureStatus } from '../feature.js';
-import type { NamenodeServices } from '../open-services.js';
+import type { NamenodeServices } from '../services/open-services.js';
 import type { RpcEndpoint } from './rpc-server.js';
 
 /** A namenode whose RPC port is open. Everything on its HTTP port is built on this. */

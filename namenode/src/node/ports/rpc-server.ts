@@ -17,8 +17,8 @@ import {
 import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
-import type { NamenodeServices } from '../open-services.js';
-import { createReconfiguration } from '../reconfiguration.js';
+import type { NamenodeServices } from '../services/open-services.js';
+import { createReconfiguration } from '../services/reconfiguration.js';
 import { callbackToPromise } from '../storage/journal-trimmer.js';
 import { rpcAddress, serviceRpcAddress } from './addresses.js';
 import { openRpcPort } from './rpc-port.js';

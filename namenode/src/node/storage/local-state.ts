@@ -15,7 +15,7 @@ import {
 } from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import { LMDB_FILE, openLmdbStore, type ReplaceableLmdbStore, warmUpPageCache } from '../../store/index.js';
-import type { RaftMember } from '../group.js';
+import type { RaftMember } from '../member/group.js';
 import { Checkpointer } from './checkpointer.js';
 import { callbackToPromise } from './journal-trimmer.js';
 import { localCheckpointIndex, restoreLocalCheckpoint } from './local-checkpoint.js';

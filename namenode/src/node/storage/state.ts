@@ -6,8 +6,8 @@ import type { StateMachine } from '../../namespace/index.js';
 import type { ReplicatedLog } from '../../runtime/index.js';
 import type { RemoteStore, StoreLocation, VerifiedStore } from '../../store/index.js';
 import type { NamenodeEnv } from '../env.js';
-import type { RaftMember } from '../group.js';
-import type { MemberDeps, StateReplication } from '../member.js';
+import type { RaftMember } from '../member/group.js';
+import type { MemberDeps, StateReplication } from '../member/member.js';
 import type { NameDirectories } from './directories/name-directories.js';
 
 /** Receives notifications of changes of the state. There are none before the replicator starts. */

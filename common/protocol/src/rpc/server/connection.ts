@@ -93,7 +93,7 @@ export interface RpcServerContext {
   arrived(connection: RpcConnection, user: string): void;
   buffered(moreBytes: number): void;
   malformed(connection: RpcConnection, message: string): void;
-  faulty(method: string, error: unknown, span?: Span): Failure;
+  refusalForError(method: string, error: unknown, span?: Span): Failure;
   forget(connection: RpcConnection): void;
 }
 
@@ -231,7 +231,7 @@ export class RpcConnection implements RpcSocketEvents {
     } catch (error) {
       writer.offset = start;
       call.failed = true;
-      this.sendRefusal(call, this.server.faulty(call.method.name, error, call.span), stateId);
+      this.sendRefusal(call, this.server.refusalForError(call.method.name, error, call.span), stateId);
       return;
     }
     writer.endDelimited(body);
@@ -470,7 +470,7 @@ export class RpcConnection implements RpcSocketEvents {
     try {
       method.handle(call, request);
     } catch (error) {
-      const refusal = this.server.faulty(method.name, error, call.span);
+      const refusal = this.server.refusalForError(method.name, error, call.span);
       if (!call.answered) call.fail(refusal);
     }
   }
@@ -571,7 +571,7 @@ export class RpcConnection implements RpcSocketEvents {
   private stopFor(thrown: unknown): void {
     const error = thrown instanceof SaslError ? unauthorizedRefusal('SaslException', thrown.message) : thrown;
     const isClientError = error instanceof FatalRpcRefusal || error instanceof MalformedBytes;
-    const { message } = isClientError ? error : this.server.faulty('a frame', error);
+    const { message } = isClientError ? error : this.server.refusalForError('a frame', error);
     if (error instanceof FatalRpcRefusal && error.detail === ErrorCode.FATAL_UNAUTHORIZED) this.noteRefusal(error);
     else this.server.malformed(this, message);
     if (error instanceof FatalRpcRefusal && error.answered) {

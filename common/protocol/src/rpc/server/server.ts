@@ -331,7 +331,7 @@ export class RpcServer implements RpcServerContext {
   }
 
   /** Used by connections: a bug or a damaged row that a request meets causes an error for that client only. */
-  faulty(method: string, error: unknown, span?: Span): Failure {
+  refusalForError(method: string, error: unknown, span?: Span): Failure {
     if (error instanceof StoreCorruption) return failure('IOException', error.message);
     const { onFault } = this.options;
     if (onFault === undefined || !isDefect(error)) throw error;

@@ -1,8 +1,8 @@
 import { type Config, KEY_PORT_PLACEHOLDER, namenodeOptions as options } from '@rfs/base/config';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
+import { namespaceLimitsFromConfig } from '../config.js';
+import type { NamenodeEnv } from '../env.js';
 import { callQueueSettings, configKeyWithRpcPort } from './call-queue-config.js';
-import { namespaceLimitsFromConfig } from './config.js';
-import type { NamenodeEnv } from './env.js';
 import type { Services } from './services.js';
 
 /** Implements `dfsadmin -reconfig namenode`. */

@@ -14,12 +14,12 @@ import {
   type PeerLinks,
   type RaftGroupConflictContender,
   REJOIN_ADVICE,
-} from '../consensus/peers/index.js';
-import { peerAddress } from '../consensus/replicator/index.js';
-import type { NamenodeEnv } from './env.js';
-import type { NodeConfig } from './node-config.js';
-import { NODE_METADATA_FILES } from './storage/directories/files.js';
-import type { NameDirectories } from './storage/directories/name-directories.js';
+} from '../../consensus/peers/index.js';
+import { peerAddress } from '../../consensus/replicator/index.js';
+import type { NamenodeEnv } from '../env.js';
+import type { NodeConfig } from '../node-config.js';
+import { NODE_METADATA_FILES } from '../storage/directories/files.js';
+import type { NameDirectories } from '../storage/directories/name-directories.js';
 
 interface Member extends GroupProtocolDeps {
   readonly nodeConfig: NodeConfig;

@@ -1,5 +1,5 @@
 import { type Clock, decodeRoundStart, encodeRoundStart, ProgressSaveSchedule } from '@rfs/base/env';
-import type { IntegrityHistory, IntegrityHistoryStore } from '../consensus/integrity/index.js';
+import type { IntegrityHistory, IntegrityHistoryStore } from '../../consensus/integrity/index.js';
 
 /** The longest interval at which the progress is saved. */
 const SAVE_MS = 600_000;

@@ -2,9 +2,9 @@ import { resolve } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { RollingFileAppender } from '@rfs/base/log';
-import { AuditLog } from '../clients/index.js';
-import type { NamenodeCore } from './core.js';
-import type { NamenodeEnv } from './env.js';
+import { AuditLog } from '../../clients/index.js';
+import type { NamenodeCore } from '../core.js';
+import type { NamenodeEnv } from '../env.js';
 
 /** Opens the audit log, if the configuration names a file for it. A file that cannot be opened prevents the start. */
 export async function openAuditLog(

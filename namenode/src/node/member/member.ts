@@ -3,13 +3,13 @@
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import type { BlockManager } from '../blocks/index.js';
+import type { BlockManager } from '../../blocks/index.js';
 import {
   type IntegrityHistoryStore,
   IntegrityMonitor,
   type IntegrityMonitoredState,
-} from '../consensus/integrity/index.js';
-import { JournalNodeStateTransfer, MembershipManager, type RaftSnapshotClient } from '../consensus/peers/index.js';
+} from '../../consensus/integrity/index.js';
+import { JournalNodeStateTransfer, MembershipManager, type RaftSnapshotClient } from '../../consensus/peers/index.js';
 import {
   type Defer,
   JournalNodeApplier,
@@ -18,14 +18,14 @@ import {
   RaftGroupView,
   RaftReplicator,
   type ReplicatorOptions,
-} from '../consensus/replicator/index.js';
+} from '../../consensus/replicator/index.js';
 import {
   RaftSnapshotFetcher,
   RaftSnapshotSource,
   type RaftSnapshotStore,
   type RaftSnapshotTransport,
-} from '../consensus/state-transfer/index.js';
-import type { IntegrityReportProto, MemberIntegrityProto } from '../generated/raft.js';
+} from '../../consensus/state-transfer/index.js';
+import type { IntegrityReportProto, MemberIntegrityProto } from '../../generated/raft.js';
 import { ScanProgress } from './scan-progress.js';
 
 /** How the log reaches a member's state. */

@@ -18,26 +18,26 @@ import {
   superuserRule,
   tryReloadConfig,
 } from '@rfs/protocol/users';
-import { TrashEmptier, TrashProvisioner } from '../active/index.js';
-import { MetaSaveDirectory } from '../admin/index.js';
-import { AccessPolicyGate, type AuditLog, type BlockTokenSettings, CallerResolver } from '../clients/index.js';
-import { ClusterTopology, HostManager, readHostFiles } from '../datanodes/index.js';
-import { createLocalSettingsRefresh } from '../endpoints/index.js';
-import type { NamenodeProcessControl } from '../federation/index.js';
-import { FederationRpcLinks, type RefreshAuthSettings } from '../federation/index.js';
-import { RpcForwarder } from '../routing/index.js';
+import { TrashEmptier, TrashProvisioner } from '../../active/index.js';
+import { MetaSaveDirectory } from '../../admin/index.js';
+import { AccessPolicyGate, type AuditLog, type BlockTokenSettings, CallerResolver } from '../../clients/index.js';
+import { ClusterTopology, HostManager, readHostFiles } from '../../datanodes/index.js';
+import { createLocalSettingsRefresh } from '../../endpoints/index.js';
+import type { NamenodeProcessControl } from '../../federation/index.js';
+import { FederationRpcLinks, type RefreshAuthSettings } from '../../federation/index.js';
+import { RpcForwarder } from '../../routing/index.js';
+import { namespaceLimitsFromConfig, serviceConfig, trashSettings } from '../config.js';
+import type { NamenodeCore } from '../core.js';
+import { flushStoreForReaders } from '../core.js';
+import type { NamenodeEnv } from '../env.js';
+import type { FeatureProvidedDeps } from '../feature.js';
+import { rpcAddress } from '../ports/addresses.js';
+import { type DurableStorePosition, JournalTrimmer } from '../storage/journal-trimmer.js';
+import { WorkerBackupReader } from '../storage/worker-backup-reader.js';
 import { openAuditLog } from './audit.js';
 import { callQueueSettings } from './call-queue-config.js';
-import { namespaceLimitsFromConfig, serviceConfig, trashSettings } from './config.js';
-import type { NamenodeCore } from './core.js';
-import { flushStoreForReaders } from './core.js';
-import type { NamenodeEnv } from './env.js';
-import type { FeatureProvidedDeps } from './feature.js';
 import { openKeyProvider } from './key-provider.js';
-import { rpcAddress } from './ports/addresses.js';
 import { Services } from './services.js';
-import { type DurableStorePosition, JournalTrimmer } from './storage/journal-trimmer.js';
-import { WorkerBackupReader } from './storage/worker-backup-reader.js';
 
 const HOST_LISTS = [options.hostsFile, options.excludedHostsFile, options.hostsProvider];
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { StoreCorruption } from '@rfs/base/store';
-import type { KeyProvider } from '../clients/index.js';
-import { TestNamenodeGroup } from './group.fixture.js';
+import type { KeyProvider } from '../../clients/index.js';
+import { TestNamenodeGroup } from '../group.fixture.js';
 
 test('background services keep running while every row of the store is damaged', (t) => {
   const group = new TestNamenodeGroup(0, undefined, true, {} as KeyProvider);

@@ -4,7 +4,7 @@ import { type Config, isSecure, namenodeOptions as options } from '@rfs/base/con
 import { readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { ClusterSecret } from '@rfs/protocol/rpc';
-import { NODE_METADATA_FILES } from './storage/directories/files.js';
+import { NODE_METADATA_FILES } from '../storage/directories/files.js';
 
 /** The minimum length of a secret. Generated secrets have twice as many characters. */
 const MIN_CHARACTERS = 32;

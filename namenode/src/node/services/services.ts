@@ -1,9 +1,9 @@
 import { PeriodicTask } from '@rfs/base/env';
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { TokenAuthority } from '@rfs/protocol/tokens';
-import { type ActivityRecorder, METRICS_SAMPLE_INTERVAL_MS } from '../admin/index.js';
-import type { BlockManager } from '../blocks/index.js';
-import { DelegationTokenAuthority } from '../clients/index.js';
+import { type ActivityRecorder, METRICS_SAMPLE_INTERVAL_MS } from '../../admin/index.js';
+import type { BlockManager } from '../../blocks/index.js';
+import { DelegationTokenAuthority } from '../../clients/index.js';
 import {
   AppliedFederationView,
   BLOCK_MAP_LOADER_STEP_ROWS,
@@ -13,11 +13,11 @@ import {
   type LeaderOnlyDatanodeCalls,
   LogCatchUpWaiter,
   RequestedDatanodeAdminStates,
-} from '../datanodes/index.js';
-import type { FederationLayer } from '../federation/index.js';
-import type { StateMachine } from '../namespace/index.js';
-import { readUserRateLimits } from '../routing/index.js';
-import { CooperativeScheduler } from '../runtime/index.js';
+} from '../../datanodes/index.js';
+import type { FederationLayer } from '../../federation/index.js';
+import type { StateMachine } from '../../namespace/index.js';
+import { readUserRateLimits } from '../../routing/index.js';
+import { CooperativeScheduler } from '../../runtime/index.js';
 import { CallPath } from './call-path.js';
 import {
   type ActiveLayer,

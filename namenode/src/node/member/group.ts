@@ -5,7 +5,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
-import type { IntegrityHistoryStore } from '../consensus/integrity/index.js';
+import type { IntegrityHistoryStore } from '../../consensus/integrity/index.js';
 import {
   type ConflictingGroupMonitor,
   HaTransitions,
@@ -13,7 +13,7 @@ import {
   PeerLinks,
   RaftGroupJoiner,
   RaftSnapshotClient,
-} from '../consensus/peers/index.js';
+} from '../../consensus/peers/index.js';
 import {
   checkSoleVoterJournalIntact,
   encodeRoster,
@@ -22,14 +22,14 @@ import {
   peerAddress,
   type RaftReplicator,
   type ReplicationObserver,
-} from '../consensus/replicator/index.js';
-import type { AssignmentProto } from '../generated/load.js';
+} from '../../consensus/replicator/index.js';
+import type { AssignmentProto } from '../../generated/load.js';
+import type { NamenodeEnv } from '../env.js';
+import { advertisedAddressesOf, type BoundPorts, electionTimingOf, type NodeConfig } from '../node-config.js';
+import type { NameDirectories } from '../storage/directories/name-directories.js';
 import { checkClusterSecret, checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
 import { openConflictingGroupMonitor } from './conflicting-groups.js';
-import type { NamenodeEnv } from './env.js';
 import { type AssembledMember, assembleMember, type MemberDeps, type MemberState } from './member.js';
-import { advertisedAddressesOf, type BoundPorts, electionTimingOf, type NodeConfig } from './node-config.js';
-import type { NameDirectories } from './storage/directories/name-directories.js';
 
 /** A node's membership in its Raft group. */
 export interface RaftMember extends AssembledMember {

@@ -12,14 +12,14 @@ import {
   MigrationTrialMonitor,
   Reencrypter,
   UnknownBlockIdSkipper,
-} from '../active/index.js';
+} from '../../active/index.js';
 import {
   ActivityRecorder,
   BalancerBlocksService,
   type FederationAdmin,
   type MetaSaveDirectory,
-} from '../admin/index.js';
-import type { BlockManager } from '../blocks/index.js';
+} from '../../admin/index.js';
+import type { BlockManager } from '../../blocks/index.js';
 import {
   AccessTimeUpdater,
   type AuditLog,
@@ -43,8 +43,8 @@ import {
   SnapshotDiffService,
   type StartupSafeModeCheck,
   TokenSigner,
-} from '../clients/index.js';
-import type { Defer, RaftGroup } from '../consensus/replicator/index.js';
+} from '../../clients/index.js';
+import type { Defer, RaftGroup } from '../../consensus/replicator/index.js';
 import {
   BlockManagerTicker,
   type BlockMapLoaderPacing,
@@ -53,25 +53,25 @@ import {
   KnownStorageRecorder,
   LeaderOnlyDatanodeCalls,
   type ReportedHaRole,
-} from '../datanodes/index.js';
-import type { BackupStateReader } from '../federation/index.js';
+} from '../../datanodes/index.js';
+import type { BackupStateReader } from '../../federation/index.js';
 import {
   type ControllerRpcDeps,
   FederationLayer,
   type FederationLinks,
   type RefreshAuthSettings,
-} from '../federation/index.js';
-import type { NamespaceLimits, StateMachine } from '../namespace/index.js';
-import { KnownStorages } from '../namespace/index.js';
+} from '../../federation/index.js';
+import type { NamespaceLimits, StateMachine } from '../../namespace/index.js';
+import { KnownStorages } from '../../namespace/index.js';
 import {
   CallRouter,
   FairCallQueue,
   ForwardedCallHandler,
   HedgedCallDeduplicator,
   type LeaderForwarder,
-} from '../routing/index.js';
-import { CooperativeScheduler, Proposer, type ReplicatedLog, ScanScheduler } from '../runtime/index.js';
-import type { ServiceConfig } from './config.js';
+} from '../../routing/index.js';
+import { CooperativeScheduler, Proposer, type ReplicatedLog, ScanScheduler } from '../../runtime/index.js';
+import type { ServiceConfig } from '../config.js';
 
 /** The dependencies that the services of a namenode are built on. */
 export interface ServiceDeps {

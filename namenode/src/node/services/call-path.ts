@@ -9,9 +9,9 @@ import {
   createPathRedactingSink,
   type ServeCall,
   withHostInSafeModeErrors,
-} from '../clients/index.js';
-import type { FederationLayer } from '../federation/index.js';
-import { adminCalls, callTraitsOf } from '../routing/index.js';
+} from '../../clients/index.js';
+import type { FederationLayer } from '../../federation/index.js';
+import { adminCalls, callTraitsOf } from '../../routing/index.js';
 import type { AdminLayer, ClientLayer, RoutingLayer, ServiceDeps } from './layers.js';
 
 /**
@@ -50,7 +50,7 @@ export class CallPath {
     });
 
     const inNameservice = [memberRouting, costAccounting, ownershipCheck, errorRewriting, auditing];
-    const inFederation = [nameserviceRouting, sizeCheck, ...inNameservice];
+    const inFederation = [sizeCheck, nameserviceRouting, ...inNameservice];
     this.rpc = service(link(fairQueueing, hedgeDetection, ...inFederation));
     this.queued = service(link(fairQueueing, ...inFederation));
     this.unqueued = service(link(...inFederation));
@@ -71,20 +71,20 @@ function hedgeDetection({ machine, routing: { router, hedgedCalls } }: CallPathD
   };
 }
 
-/** In a federation, sends a call to the nameservices that own its target. At another one it enters at `forwarded`. */
-function nameserviceRouting({ machine, federation }: CallPathDeps, next: ServeCall): ServeCall {
-  return (method, request, context, sink) => {
-    if (machine.federation === undefined) next(method, request, context, sink);
-    else federation.router.admit(method, request, context, sink, next);
-  };
-}
-
 /** Refuses a request with oversized fields. */
 function sizeCheck(_deps: CallPathDeps, next: ServeCall): ServeCall {
   return (method, request, context, sink) => {
     const refusal = checkRequestSize(method, request as object);
     if (refusal === undefined) next(method, request, context, sink);
     else sink.fail(refusal);
+  };
+}
+
+/** In a federation, sends a call to the nameservices that own its target. At another one it enters at `forwarded`. */
+function nameserviceRouting({ machine, federation }: CallPathDeps, next: ServeCall): ServeCall {
+  return (method, request, context, sink) => {
+    if (machine.federation === undefined) next(method, request, context, sink);
+    else federation.router.admit(method, request, context, sink, next);
   };
 }
 
