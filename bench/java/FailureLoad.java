@@ -12,7 +12,7 @@ import org.apache.hadoop.hdfs.protocol.DatanodeInfo;
  * Hadoop's client for bench/src/failures. Each line of the input is a request, and gets a line of JSON.
  *
  *   open-logs    opens 16 files, and flushes a record to each of them every second
- *   close-logs   closes and verifies them, and counts those that have failed
+ *   close-logs   closes and verifies them, and returns the number of failed ones and the others' longest hflush in seconds
  *   prepare      creates what the next request needs, with replicas on dn1
  *   measure      returns the durations in seconds of operations that begin after dn1 has frozen
  *
@@ -57,15 +57,16 @@ public class FailureLoad {
   static String closeLogs() throws Exception {
     isClosing = true;
     int failed = 0;
+    double longest = 0;
     for (Future<Double> log : logs) {
       try {
-        log.get();
+        longest = Math.max(longest, log.get());
       } catch (ExecutionException error) {
         if (!(error.getCause() instanceof IOException)) throw error;
         failed++;
       }
     }
-    return "{\"failed\":" + failed + "}";
+    return "{\"failed\":" + failed + ",\"longest\":" + longest + "}";
   }
 
   static String prepare() throws Exception {

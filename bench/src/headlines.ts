@@ -1,49 +1,80 @@
-import { markdownTable } from './report/index.js';
+import { markdownTable, type SpeedupGroup } from './report/index.js';
 
-/** The rows of the project's README: their text, the start of a command, and the starts of rows. The first match counts. */
-const HEADLINES: readonly (readonly [text: string, command: string, ...rows: string[]])[] = [
-  ['Spark writes and reads a table of 1,000 partitions', 'cluster/jobs.js', 'Spark write', 'Spark read'],
-  ['TestDFSIO writes and reads, three replicas', 'cluster/jobs.js', 'TestDFSIO write', 'TestDFSIO read'],
-  ["Hadoop's client writes and reads one file", 'data/native-io.js', 'write', 'read'],
-  ["Hadoop's client writes and reads files of 4 KB", 'data/small-files.js', 'write', 'read'],
-  ["Hadoop's client gets a status and a listing", 'metadata/metadata.js', 'getFileInfo', 'getListing'],
-  ["Hadoop's client creates and renames, three voters", 'metadata/quorum.js', 'create', 'rename'],
-  ['Cold hard disk: random reads of 1 MB, and sequential reads', 'disks/disks.js', 'preads', 'eight sequential'],
-  ['Writes to four hard disks: all healthy, and one slow', 'disks/disks.js', 'writes with four', 'writes with one'],
-  ['Repair after the loss of a rack, 50 simulated datanodes', 'fleet/fleet.js', 'a rack'],
-  ['Repair on hard disks, and reads during it', 'fleet/fleet.js', '... repair', '... readers during'],
-  ['Planned restart of a datanode, by disk time', 'disks/disks.js', 'disk time'],
-  ['Planned restart of a namenode with a million files, by CPU time', 'fleet/fleet.js', '... from a planned restart'],
-];
+/** A row of the summary: its text, the start of a command, and the start of a row in its tables. The first match counts. */
+type Headline = readonly [text: string, command: string, row: string];
 
-/**
- * The table of the project's README. Throws if a figure is missing.
- * @param sections the generated sections of bench/README.md, by their commands
- */
-export function headlineTable(sections: ReadonlyMap<string, string>): string {
-  const rows = HEADLINES.map(([text, command, ...names]) => {
-    const texts = [...sections].filter(([each]) => each.startsWith(command)).map(([, section]) => section);
-    const ratios = names.map((name) => relativeSpeed(texts.find((each) => each.includes(`| ${name}`)) ?? '', name));
-    if (!ratios.every((ratio) => ratio > 0 && Number.isFinite(ratio)))
-      throw new Error(`bench/README.md lacks ${names.join(' or ')}: npm run bench -- ${command}`);
-    return [text, ratios.map((ratio) => `${ratio.toFixed(1)}x`).join(' and ')];
-  });
-  return `\n${markdownTable([['', 'Speed relative to HDFS'], ...rows])}`;
+const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
+  'A machine fails or restarts': [
+    [
+      'A datanode freezes: hflush, if it is second or third in the pipeline',
+      'failures/',
+      '... `hflush`, if it is the second',
+    ],
+    ['A datanode freezes: hflush, if it is first', 'failures/', "... `hflush`, if it is the pipeline's first"],
+    ['A datanode freezes: lease recovery', 'failures/', '... lease recovery'],
+    ['A datanode freezes: new files', 'failures/', 'a datanode freezes'],
+    ['A datanode freezes: opening files', 'failures/', '... of 40 opens'],
+    ['A datanode freezes: a short Spark job', 'failures/', '... during which'],
+    ['One of three datanodes restarts: the longest hflush', 'failures/', 'one of three datanodes restarts: longest'],
+    ['One of four hard disks becomes slow: writes', 'disks/', 'writes with one'],
+    ['A datanode with hard disks is lost: reads during the repair', 'fleet/', '... readers during'],
+    ['A datanode with hard disks is lost: the repair', 'fleet/', '... repair'],
+    ['A rack is lost among 50 simulated datanodes: the repair', 'fleet/', '50 datanodes: repair'],
+    ['Planned restart of a namenode with a million files, by CPU time', 'fleet/', '... from a planned restart'],
+    ['Planned restart of a datanode, by disk time', 'disks/', 'disk time'],
+  ],
+  'Hard disks with a cold cache': [
+    ['Random reads of 1 MB', 'disks/', 'preads'],
+    ['Sequential reads', 'disks/', 'eight sequential'],
+    ['Writes to four disks', 'disks/', 'writes with four'],
+  ],
+  'Cached data, limited by the CPU': [
+    ['Spark writes 1,000 partitions', 'cluster/jobs', 'Spark write'],
+    ['Spark reads 1,000 partitions', 'cluster/jobs', 'Spark read'],
+    ['TestDFSIO writes', 'cluster/jobs', 'TestDFSIO write'],
+    ['TestDFSIO reads', 'cluster/jobs', 'TestDFSIO read'],
+    ['Writes of 4 KB files', 'data/small-files', 'write'],
+    ['Reads of 4 KB files', 'data/small-files', 'read'],
+    ['File status', 'metadata/metadata', 'getFileInfo'],
+    ['Directory listing', 'metadata/metadata', 'getListing'],
+    ['Create, with high availability', 'metadata/quorum', 'create'],
+    ['Rename, with high availability', 'metadata/quorum', 'rename'],
+  ],
+};
+
+export const HEADLINE_TITLE = 'Speed relative to HDFS (higher is better)';
+
+/** The output of a benchmark, as a page has it. */
+interface Output {
+  readonly command: string;
+  readonly text: string;
 }
 
-/** The speed of rfs relative to the better of Apache's configurations. A row in seconds has durations, and others have rates. */
-function relativeSpeed(section: string, rowStart: string): number {
-  const lines = section.split('\n').filter((line) => line.startsWith('|'));
-  const [header = [], ...rows] = lines.map((line) =>
-    line
-      .split('|')
-      .slice(1)
-      .map((cell) => cell.trim()),
-  );
-  const row = rows.find(([title]) => title?.startsWith(rowStart)) ?? [];
-  const speedOf = (column: string): number => {
-    const figure = Number.parseFloat(row[header.indexOf(column)]?.replaceAll(',', '') ?? '');
-    return (row[0]?.endsWith(' s') ? 1 / figure : figure) || 0;
-  };
-  return speedOf('rfs') / Math.max(speedOf('apache'), speedOf('tuned'));
+/** The figures of the summary. Throws if one is missing. Outputs with fewer than three rounds are ignored. */
+export function readHeadlines(outputs: readonly Output[]): SpeedupGroup[] {
+  const repeated = outputs.filter(({ command }) => !/--rounds [12]\b/.test(command));
+  return Object.entries(HEADLINES).map(([title, headlines]) => ({
+    title,
+    rows: headlines.map(([text, command, row]) => {
+      const output = repeated.find((each) => each.command.startsWith(command) && each.text.includes(`| ${row}`));
+      const speedup = readSpeedup(output?.text ?? '', row);
+      if (!(speedup > 0)) throw new Error(`no speedup was found for "${row}". Run: npm run bench -- ${command}`);
+      return { text, speedup };
+    }),
+  }));
+}
+
+/** The table of the project's README. */
+export function headlineTable(groups: readonly SpeedupGroup[]): string {
+  const rows = groups.flatMap(({ title, rows }) => [
+    [`**${title}**`],
+    ...rows.map(({ text, speedup }) => [text, `${speedup.toFixed(1)}x`]),
+  ]);
+  return markdownTable([['', HEADLINE_TITLE], ...rows]);
+}
+
+function readSpeedup(markdown: string, rowStart: string): number {
+  const lines = markdown.split('\n').filter((line) => line.startsWith('|'));
+  const [header = [], ...rows] = lines.map((line) => line.split(/ *\| */).slice(1));
+  return Number(rows.find(([title]) => title?.startsWith(rowStart))?.[header.indexOf('speedup')]);
 }

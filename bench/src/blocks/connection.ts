@@ -143,9 +143,9 @@ export class DataTransferConnection {
 
   /** Fails the operation when the datanode has refused it. */
   private check(codec: Codec<BlockOpResponseProto> | Codec<PipelineAckProto>): void {
-    const answer = this.skimmer.message(codec as Codec<BlockOpResponseProto | PipelineAckProto>);
-    const all = 'reply' in answer ? answer.reply : [answer.status];
+    const response = this.skimmer.message(codec as Codec<BlockOpResponseProto | PipelineAckProto>);
+    const all = 'reply' in response ? response.reply : [response.status];
     if (all.some((status) => status !== Status.SUCCESS))
-      this.fail(new Error(`the datanode said ${JSON.stringify(answer)}`));
+      this.fail(new Error(`the datanode said ${JSON.stringify(response)}`));
   }
 }

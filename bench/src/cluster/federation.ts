@@ -136,7 +136,7 @@ function usedMs(daemons: readonly QuorumDaemon[]): number {
 
 /** The sides take turns, so that other work on the machine disturbs both alike. The first turn only warms up. */
 async function compare(names: readonly [string, string], sides: readonly [Side, Side], count: number): Promise<void> {
-  const rows = [['', `${names[0]} /s`, 'cpu us', `${names[1]} /s`, 'cpu us', 'ratio of cpu']];
+  const rows = [['', `${names[0]} /s`, 'CPU µs', `${names[1]} /s`, 'CPU µs', 'speedup by CPU time']];
   const perTurn = Math.floor(count / TURNS);
   for (const [name, operation] of Object.entries(OPERATIONS)) {
     const sums = sides.map(() => ({ calls: 0, tookMs: 0, cpuMs: 0 }));
@@ -162,7 +162,7 @@ async function compare(names: readonly [string, string], sides: readonly [Side, 
       ((1000 * sum.calls) / sum.tookMs).toFixed(0),
       ((1000 * sum.cpuMs) / sum.calls).toFixed(1),
     ]);
-    rows.push([name, ...figures, (second / first).toFixed(2)]);
+    rows.push([name, ...figures, (first / second).toFixed(2)]);
   }
   process.stdout.write(markdownTable(rows));
 }
@@ -199,7 +199,7 @@ async function besideRouter(scratch: string, forwarded: Side, stops: (() => Prom
   await makeFiles(load, fileIn('/near', 'tree'), COPIED_FILES);
   const connection = await LoadConnection.open(router.rpc, protocols.client, user);
   const { method, message } = renameCall(fileIn('/near', 'tree')(0), '/far/renamed');
-  const answer = await connection.call(method, message).then(
+  const outcome = await connection.call(method, message).then(
     () => 'done',
     (error: Error) => `refused (${error.message.split('\n')[0]})`,
   );
@@ -210,7 +210,7 @@ async function besideRouter(scratch: string, forwarded: Side, stops: (() => Prom
   };
   const copyMs =
     (await shell('-cp', '-p', '-t', '16', '/near/tree', '/far/tree')) - (await shell('-test', '-d', '/near'));
-  process.stdout.write(`- Router: a rename between nameservices is ${answer}\n`);
+  process.stdout.write(`- Router: a rename between nameservices is ${outcome}\n`);
   process.stdout.write(
     `- Router: ${((1000 * COPIED_FILES) / copyMs).toFixed(0)} empty files/s are copied, by 16 threads\n`,
   );

@@ -14,7 +14,7 @@ import {
   sparkPython,
   withAllSystemsRunning,
 } from '../peers/index.js';
-import { markdownTable, median, type RoundResults, resultsToJson, roundsTable } from '../report/index.js';
+import { markdownTable, median, type RoundResults, resultsTable, resultsToJson } from '../report/index.js';
 
 /**
  * How fast are whole jobs? Hadoop's TestDFSIO writes and reads files, and Spark a table with many partitions. Both run in
@@ -32,8 +32,8 @@ const { values } = parseArgs({
   },
 });
 const REPLICAS = 3;
-const WAYS = ['write', 'read'] as const;
-type Way = (typeof WAYS)[number];
+const OPERATIONS = ['write', 'read'] as const;
+type Operation = (typeof OPERATIONS)[number];
 /** Free memory for the job and the sockets. */
 const SPARE_MEGABYTES = 2048;
 const PARTITIONS = resolve(import.meta.dirname, '../../python/partitions.py');
@@ -54,7 +54,7 @@ await withAllSystemsRunning(
     for (let round = 0; round <= Number(values.rounds); round++) {
       for (const side of sides) {
         const freeMemory = preparePageCacheMemory(REPLICAS * megabytes + SPARE_MEGABYTES);
-        for (const way of WAYS) side[way].push(await testDfsIo(side.peer, way));
+        for (const operation of OPERATIONS) side[operation].push(await testDfsIo(side.peer, operation));
         await clearDirectoryAndAwaitDeletion(side.peer, '/benchmarks');
         freeMemory();
       }
@@ -64,35 +64,36 @@ await withAllSystemsRunning(
     const results = new Map<string, RoundResults>();
     const sparkRates = await spark(peers);
     for (const [index, side] of sides.entries()) {
-      const rates = WAYS.map(
-        (way) => [`TestDFSIO ${way}, MB/s`, side[way].slice(1).map(({ perSecond }) => perSecond)] as const,
+      const rates = OPERATIONS.map(
+        (operation) =>
+          [`TestDFSIO ${operation}, MB/s`, side[operation].slice(1).map(({ perSecond }) => perSecond)] as const,
       );
       results.set(side.peer.name, new Map([...rates, ...sparkRates[index]!]));
     }
-    const costs = WAYS.flatMap((way) =>
+    const costs = OPERATIONS.flatMap((operation) =>
       sides.map((side) => [
-        `${way} at ${side.peer.name}`,
-        ...(['datanodesMs', 'jobMs'] as const).map((figure) => (middle(side[way], figure) / 1000).toFixed(1)),
+        `${operation} at ${side.peer.name}`,
+        ...(['datanodesMs', 'jobMs'] as const).map((figure) => (middle(side[operation], figure) / 1000).toFixed(1)),
       ]),
     );
     const costTable = markdownTable([['CPU seconds of TestDFSIO', 'the datanodes', 'the job'], ...costs]);
-    process.stdout.write(values.json ? resultsToJson(results) : roundsTable('whole jobs', results) + costTable);
+    process.stdout.write(values.json ? resultsToJson(results) : resultsTable('whole jobs', results) + costTable);
   },
 );
 
 /** The throughput is the one that the job itself reports. */
-async function testDfsIo(peer: BenchmarkedSystem, way: Way): Promise<Cost> {
+async function testDfsIo(peer: BenchmarkedSystem, operation: Operation): Promise<Cost> {
   const datanodesMs = (): number => peer.datanodePids.reduce((sum, pid) => sum + cpuMs(pid), 0);
   const classes = await hadoopClassPath(peer.conf);
   const [datanodesBeforeMs, jobsBeforeMs] = [datanodesMs(), exitedChildrenCpuMs()];
   const scratch = dirname(peer.conf);
-  const result = join(scratch, `dfsio-${way}.txt`);
+  const result = join(scratch, `dfsio-${operation}.txt`);
   // TestDFSIO appends to this file.
   rmSync(result, { force: true });
   await runProgram('java', [
     ...['-Xmx1g', '-cp', classes, 'org.apache.hadoop.fs.TestDFSIO'],
     ...['-D', `hadoop.tmp.dir=${scratch}/mapreduce`, '-D', `mapreduce.jobtracker.staging.root.dir=${scratch}/staging`],
-    ...[`-${way}`, '-nrFiles', values.files, '-size', `${values.megabytes}MB`, '-resFile', result],
+    ...[`-${operation}`, '-nrFiles', values.files, '-size', `${values.megabytes}MB`, '-resFile', result],
   ]);
   const rate = /Throughput mb\/sec: ([\d.]+)/.exec(readFileSync(result, 'utf8'))?.[1];
   if (rate === undefined) throw new Error(`TestDFSIO reports no throughput in ${result}`);
@@ -107,9 +108,15 @@ async function testDfsIo(peer: BenchmarkedSystem, way: Way): Promise<Cost> {
 async function spark(peers: readonly BenchmarkedSystem[]): Promise<RoundResults[]> {
   const roots = peers.map(({ rpc }) => `hdfs://${rpc}/spark`);
   const output = await runProgram(python, [PARTITIONS, values.partitions, values.rounds, ...roots]);
-  const durationsMs = JSON.parse(output.trim().split('\n').at(-1)!) as Record<Way, number>[][];
+  const durationsMs = JSON.parse(output.trim().split('\n').at(-1)!) as Record<Operation, number>[][];
   const rate = (ms: number): number => (1000 * Number(values.partitions)) / ms;
   return durationsMs.map(
-    (rounds) => new Map(WAYS.map((way) => [`Spark ${way}, partitions/s`, rounds.map((round) => rate(round[way]))])),
+    (rounds) =>
+      new Map(
+        OPERATIONS.map((operation) => [
+          `Spark ${operation}, partitions/s`,
+          rounds.map((round) => rate(round[operation])),
+        ]),
+      ),
   );
 }

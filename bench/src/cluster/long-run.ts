@@ -9,7 +9,7 @@ import type { DfsClient } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { countOpenDescriptors } from '@rfs/testing/cluster';
 import { anonymousMemoryMb, readClusterDescription, readMetrics, sleep } from '../peers/index.js';
-import { markdownTable, median, renderSvgChart } from '../report/index.js';
+import { markdownTable, median, renderLineChart } from '../report/index.js';
 
 /**
  * Do memory, descriptors, the journal and latency stay flat for hours? The mixed workload runs with its kills
@@ -133,7 +133,7 @@ function report(): void {
     lines: Object.keys(subjects).map((name) => ({ name, values: samples.map(({ figures }) => figures[unit]![name]!) })),
   }));
   const restarts = samples.flatMap(({ cluster }, at) => (at > 0 && cluster !== samples[at - 1]!.cluster ? [at] : []));
-  if (values.chart !== undefined) writeFileSync(values.chart, renderSvgChart(panels, 'minutes', restarts));
+  if (values.chart !== undefined) writeFileSync(values.chart, renderLineChart(panels, 'minutes', restarts));
   const edges = [0, 1, 2, 3, 4].map((quarter) => Math.round((samples.length * quarter) / 4));
   const quarters = edges.slice(1).map((end, at) => [edges[at]!, end] as const);
   const rows = panels.flatMap(({ unit, lines }) =>

@@ -94,9 +94,9 @@ function connector(): () => ReconnectingRpcClient {
   return () => new ReconnectingRpcClient({ ...options, identity: new RpcClientIdentity(random), clock: systemClock });
 }
 
-async function ask(client: ReconnectingRpcClient): Promise<void> {
-  const answer = await callAsync(client, protocols.client, 'getFileInfo', { src: '/' });
-  if (isFailure(answer)) throw new FailureError(answer);
+async function getStatus(client: ReconnectingRpcClient): Promise<void> {
+  const response = await callAsync(client, protocols.client, 'getFileInfo', { src: '/' });
+  if (isFailure(response)) throw new FailureError(response);
 }
 
 /** Runs `work` twice, which returns how much it has done until the given time. Returns the rate and the server's cost of the second run. */
@@ -113,7 +113,7 @@ async function calls(): Promise<string[]> {
   const cells = await measure(async (untilMs) => {
     let count = 0;
     const lane = async (client: ReconnectingRpcClient): Promise<void> => {
-      for (; performance.now() < untilMs; count++) await ask(client);
+      for (; performance.now() < untilMs; count++) await getStatus(client);
     };
     await Promise.all(clients.flatMap((client) => Array.from({ length: CALLS_IN_FLIGHT }, () => lane(client))));
     return count;
@@ -132,7 +132,7 @@ function logins(): Promise<string[]> {
       const due = ((performance.now() - startMs) * Number(values.logins)) / 1000;
       for (; begun < due && open.size < MAX_OPEN_LOGINS; begun++) {
         const client = connect();
-        const login: Promise<unknown> = ask(client).then(() => open.delete(login) && client.close());
+        const login: Promise<unknown> = getStatus(client).then(() => open.delete(login) && client.close());
         open.add(login);
       }
     }
@@ -143,12 +143,12 @@ function logins(): Promise<string[]> {
 
 async function latency(): Promise<string[]> {
   const client = connector()();
-  await ask(client);
+  await getStatus(client);
   await sleep(lastsMs);
   const takenMs: number[] = [];
   for (const untilMs = performance.now() + lastsMs; performance.now() < untilMs; await sleep(2)) {
     const startMs = performance.now();
-    await ask(client);
+    await getStatus(client);
     takenMs.push(performance.now() - startMs);
   }
   client.close();

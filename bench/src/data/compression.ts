@@ -13,7 +13,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { connectToDatanode, locateFirstBlock } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
 import { type BenchmarkedSystem, cpuMs, SERVER_AND_LOAD_CORES, sleep, withAllSystemsRunning } from '../peers/index.js';
-import { markdownTable, median } from '../report/index.js';
+import { Comparison } from '../report/index.js';
 
 /**
  * What does compression at rest save, and what does it cost? One datanode has the same log as a plain and as a compressed
@@ -25,7 +25,7 @@ const { values } = parseArgs({
     megabytes: { type: 'string', default: '64' },
     /** The duration of each measurement in a round. */
     seconds: { type: 'string', default: '1' },
-    rounds: { type: 'string', default: '5' },
+    rounds: { type: 'string', default: '3' },
   },
 });
 const MB = 1024 * 1024;
@@ -55,33 +55,25 @@ async function measure(peer: BenchmarkedSystem): Promise<void> {
   const { replicas } = await datanode.call<RfsDescribeReplicasResponseProto>('rfsDescribeReplicas', {
     blocks: [plain.b, compressed.b],
   });
-  const rows = [['', 'plain', 'compressed', 'ratio']];
-  const add = (name: string, one: number, other: number) =>
-    rows.push([name, ...[one, other, other / one].map((value) => value.toFixed(2))]);
-  add('space, MB', replicas[0]!.storedBytes / MB, replicas[1]!.storedBytes / MB);
-  const whole = await inTurns(
-    () => reads(peer, plain, LENGTH_BYTES),
-    () => reads(peer, compressed, LENGTH_BYTES),
-  );
-  add("the datanode's CPU time, s/GB", ...medians(whole, ({ cpuUs }) => cpuUs / 1e6 / (LENGTH_BYTES / 1024 / MB)));
-  const short = await inTurns(
-    () => reads(peer, plain, SHORT_BYTES),
-    () => reads(peer, compressed, SHORT_BYTES),
-  );
-  add('a random read of 4 KB, us', ...medians(short, ({ us }) => us));
-  rows.push(['a plain read', 'alone', 'beside a compression', 'ratio']);
-  for (const [name, lengthBytes] of [
-    ['4 KB, us', SHORT_BYTES],
-    ['1 MB, us', MB],
-  ] as const) {
-    const beside = async (): Promise<Reads> => {
+  const atRest = new Comparison('', ['plain', 'compressed']);
+  atRest.record('space, MB', 'plain', [replicas[0]!.storedBytes / MB]);
+  atRest.record('space, MB', 'compressed', [replicas[1]!.storedBytes / MB]);
+  const meanwhile = new Comparison('a plain read, µs', ['alone', 'beside a compression']);
+  for (let round = 0; round < Number(values.rounds); round++) {
+    for (const [name, block] of Object.entries({ plain, compressed })) {
+      const { cpuUs } = await reads(peer, block, LENGTH_BYTES);
+      atRest.record("the datanode's CPU time per GB, s", name, [cpuUs / 1e6 / (LENGTH_BYTES / 1024 / MB)]);
+      atRest.record('a random read of 4 KB, µs', name, [(await reads(peer, block, SHORT_BYTES)).us]);
+    }
+    for (const [row, lengthBytes] of Object.entries({ '4 KB': SHORT_BYTES, '1 MB': MB })) {
+      meanwhile.record(row, 'alone', [(await reads(peer, plain, lengthBytes)).us]);
       await setCodec(compressed, RfsCodecProto.NONE);
-      return reads(peer, plain, lengthBytes, setCodec(compressed, RfsCodecProto.LZ4));
-    };
-    add(name, ...medians(await inTurns(() => reads(peer, plain, lengthBytes), beside, 3), ({ us }) => us));
+      const { us } = await reads(peer, plain, lengthBytes, setCodec(compressed, RfsCodecProto.LZ4));
+      meanwhile.record(row, 'beside a compression', [us]);
+    }
   }
   datanode.close();
-  process.stdout.write(markdownTable(rows));
+  process.stdout.write(atRest.toMarkdown() + meanwhile.toMarkdown());
 }
 
 /** The means for one read. */
@@ -97,14 +89,14 @@ async function reads(
   lengthBytes: number,
   during: Promise<void> = sleep(1000 * Number(values.seconds)),
 ): Promise<Reads> {
-  let goesOn = true;
+  let isRunning = true;
   const ended = during.finally(() => {
-    goesOn = false;
+    isRunning = false;
   });
   const connection = await connectToDatanode(block);
   const [beforeMs, startMs] = [cpuMs(pid!), performance.now()];
   let count = 0;
-  for (; goesOn; count++) await connection.read(block.b, random.below(LENGTH_BYTES - lengthBytes + 1), lengthBytes);
+  for (; isRunning; count++) await connection.read(block.b, random.below(LENGTH_BYTES - lengthBytes + 1), lengthBytes);
   const measured = {
     us: (1000 * (performance.now() - startMs)) / count,
     cpuUs: (1000 * (cpuMs(pid!) - beforeMs)) / count,
@@ -112,20 +104,6 @@ async function reads(
   connection.close();
   await ended;
   return measured;
-}
-
-async function inTurns(
-  one: () => Promise<Reads>,
-  other: () => Promise<Reads>,
-  most = Number.POSITIVE_INFINITY,
-): Promise<[Reads, Reads][]> {
-  const rounds: [Reads, Reads][] = [];
-  while (rounds.length < Math.min(most, Number(values.rounds))) rounds.push([await one(), await other()]);
-  return rounds;
-}
-
-function medians(rounds: readonly [Reads, Reads][], figure: (reads: Reads) => number): [number, number] {
-  return [median(rounds.map(([one]) => figure(one))), median(rounds.map(([, other]) => figure(other)))];
 }
 
 async function store({ http, rpc }: BenchmarkedSystem, path: string, body: Buffer): Promise<LocatedBlockProto> {

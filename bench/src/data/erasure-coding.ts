@@ -19,7 +19,7 @@ import {
   SERVER_AND_LOAD_CORES,
   sleep,
 } from '../peers/index.js';
-import { median, ratioTable, resultsToJson } from '../report/index.js';
+import { median, resultsTable, resultsToJson } from '../report/index.js';
 
 /**
  * How fast is erasure coding? Hadoop's client writes and reads one file. Then datanodes are killed, and the CPU time of
@@ -65,7 +65,7 @@ const results = await measureEachSystem(
     return figures;
   },
 );
-process.stdout.write(values.json ? resultsToJson(results) : ratioTable(`${policy.name}, MB/s`, results));
+process.stdout.write(values.json ? resultsToJson(results) : resultsTable(`${policy.name}, MB/s`, results));
 
 /** The medians of the rounds. One more round warms up. Each leaves its file in a directory of its own. */
 async function writeAndRead(peer: BenchmarkedSystem): Promise<Map<string, number>> {
@@ -74,18 +74,18 @@ async function writeAndRead(peer: BenchmarkedSystem): Promise<Map<string, number
   namenode.close();
   const args = ['-Xmx1g', '-cp', await hadoopClassPath(peer.conf), java('Streams')];
   const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
-  const answers = createInterface(stdout)[Symbol.asyncIterator]();
+  const responses = createInterface(stdout)[Symbol.asyncIterator]();
   const rates = { write: [] as number[], read: [] as number[] };
   for (let round = 0; round <= Number(values.rounds); round++) {
-    for (const way of ['write', 'read'] as const) {
+    for (const operation of ['write', 'read'] as const) {
       const startMs = performance.now();
-      stdin.write(`hdfs://${peer.rpc}/${round} ${way} 1 ${values.megabytes}\n`);
-      if ((await answers.next()).done) throw new Error(`Hadoop's client could not ${way} at ${peer.name}`);
-      if (round > 0) rates[way].push((1000 * Number(values.megabytes)) / (performance.now() - startMs));
+      stdin.write(`hdfs://${peer.rpc}/${round} ${operation} 1 ${values.megabytes}\n`);
+      if ((await responses.next()).done) throw new Error(`Hadoop's client could not ${operation} at ${peer.name}`);
+      if (round > 0) rates[operation].push((1000 * Number(values.megabytes)) / (performance.now() - startMs));
     }
   }
   stdin.end();
-  return new Map(Object.entries(rates).map(([way, all]) => [way, median(all)]));
+  return new Map(Object.entries(rates).map(([operation, all]) => [operation, median(all)]));
 }
 
 /** Kills a datanode. Returns the megabytes that the others have reconstructed for each second of their CPU time. */

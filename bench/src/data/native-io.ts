@@ -9,7 +9,7 @@ import {
   pinToLoadCore,
   runProgram,
 } from '../peers/index.js';
-import { type RoundResults, resultsToJson, roundsTable } from '../report/index.js';
+import { type RoundResults, resultsTable, resultsToJson } from '../report/index.js';
 
 /**
  * How fast does Hadoop's own client write and read a file with one replica? One namenode and one datanode run on one
@@ -42,7 +42,7 @@ const results = await measureEachSystem(
   },
   measurePeer,
 );
-process.stdout.write(values.json ? resultsToJson(results) : roundsTable('1 replica, MB/s', results));
+process.stdout.write(values.json ? resultsToJson(results) : resultsTable('1 replica, MB/s', results));
 
 /** The rates in MB/s of all rounds, for writing and for reading. */
 async function measurePeer(peer: BenchmarkedSystem): Promise<RoundResults> {
@@ -52,8 +52,8 @@ async function measurePeer(peer: BenchmarkedSystem): Promise<RoundResults> {
   ]);
   const rates = new Map<string, number[]>();
   for (const line of output.trim().split('\n')) {
-    const [way, rate] = line.split(' ') as [string, string];
-    rates.set(way, [...(rates.get(way) ?? []), Number(rate)]);
+    const [operation, rate] = line.split(' ') as [string, string];
+    rates.set(operation, [...(rates.get(operation) ?? []), Number(rate)]);
   }
   return rates;
 }

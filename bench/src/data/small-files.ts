@@ -12,7 +12,7 @@ import {
   SERVER_AND_LOAD_CORES,
   withAllSystemsRunning,
 } from '../peers/index.js';
-import { formatMedianWithRange, markdownTable, median } from '../report/index.js';
+import { Comparison } from '../report/index.js';
 
 /**
  * What does a file of 4 KB with three replicas cost the servers? Hadoop's client writes and reads with 16 threads. The peers take
@@ -64,36 +64,23 @@ process.stdout.write(await runProgram(process.execPath, [FLOOR]));
 
 async function compare(peers: readonly BenchmarkedSystem[], client: Client): Promise<void> {
   const names = peers.map(({ name }) => name);
-  const ratioNames = names.slice(1).map((name) => `${name} / ${names[0]}`);
-  const rates = [['files/s: median (range)', ...names, ...ratioNames]];
-  const costs = [['CPU time per file, µs', ...names, ...ratioNames]];
+  const [rates, costs] = [new Comparison('files/s', names), new Comparison('CPU time per file, µs', names)];
   for (const operation of OPERATIONS) {
     for (const peer of peers) {
       for (let files = 0; files < Number(values['warm-up']); ) files += await client(peer, operation);
     }
-    const rounds = peers.map((): Round[] => []);
     for (let round = 0; round < Number(values.rounds); round++) {
-      for (const [at, peer] of peers.entries()) rounds[at]!.push(await measure(peer, operation, client));
-    }
-    const figures = (key: keyof Round) => rounds.map((all) => all.map((each) => each[key]));
-    const cells = (key: keyof Round): string[] => {
-      const all = figures(key);
-      return [
-        ...all.map(formatMedianWithRange),
-        ...all.slice(1).map((each) => (median(each) / median(all[0]!)).toFixed(2)),
-      ];
-    };
-    rates.push([operation, ...cells('rate')]);
-    for (const key of ['servers', 'namenode', 'datanodes'] as const)
-      costs.push([`${operation}: ${key}`, ...cells(key)]);
-    for (const kind of THREAD_KINDS) {
-      costs.push([
-        `${operation}: datanodes, ${kind}`,
-        ...figures(kind).map((each, at) => (names[at] === 'apache' ? '' : String(Math.round(median(each))))),
-      ]);
+      for (const peer of peers) {
+        const figures = await measure(peer, operation, client);
+        rates.record(operation, peer.name, [figures.rate]);
+        for (const key of ['servers', 'namenode', 'datanodes'] as const)
+          costs.record(`${operation}: ${key}`, peer.name, [figures[key]]);
+        if (peer.name === 'apache') continue;
+        for (const kind of THREAD_KINDS) costs.record(`${operation}: datanodes, ${kind}`, peer.name, [figures[kind]]);
+      }
     }
   }
-  process.stdout.write(markdownTable(rates) + markdownTable(costs));
+  process.stdout.write(rates.toMarkdown() + costs.toMarkdown());
 }
 
 async function measure(peer: BenchmarkedSystem, operation: Operation, client: Client): Promise<Round> {

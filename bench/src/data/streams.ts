@@ -21,7 +21,7 @@ import {
   SERVER_AND_LOAD_CORES,
   withAllSystemsRunning,
 } from '../peers/index.js';
-import { markdownTable, median } from '../report/index.js';
+import { Comparison } from '../report/index.js';
 
 /**
  * How fast do many clients write and read at the same time through one datanode, and how much CPU time does the
@@ -49,9 +49,9 @@ const MAX_MEGABYTES = 128;
 /** Free memory for the clients and the sockets. Also, much of the free memory is in pieces too small for large pages. */
 const SPARE_MEGABYTES = 2560;
 
-type Way = 'write' | 'read';
+type Operation = 'write' | 'read';
 /** Writes or reads one file in each of the streams. */
-type Client = (peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number) => Promise<void>;
+type Client = (peer: BenchmarkedSystem, operation: Operation, streams: number, megabytes: number) => Promise<void>;
 
 interface Measure {
   readonly perSecond: number;
@@ -63,7 +63,7 @@ interface Measure {
 const clients: Readonly<Record<string, Client>> = { own, hadoop, go };
 const scratch = mkdtempSync(join(tmpdir(), 'rfs-bench-streams-'));
 const properties = Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string]));
-let java: { readonly pid: number; readonly orders: Writable; readonly answers: AsyncIterator<string> } | undefined;
+let java: { readonly pid: number; readonly requests: Writable; readonly responses: AsyncIterator<string> } | undefined;
 try {
   await withAllSystemsRunning(
     {
@@ -79,53 +79,43 @@ try {
     measureAll,
   );
 } finally {
-  java?.orders.end();
+  java?.requests.end();
   rmSync(scratch, { recursive: true, force: true });
 }
 
 async function measureAll(peers: readonly BenchmarkedSystem[]): Promise<void> {
   for (const peer of peers) await clearDirectoryAndAwaitDeletion(peer, DIRECTORY);
-  const rows: string[][] = [
-    ['streams', ...peers.flatMap(({ name }) => [`${name} MB/s`, 'datanode s/GB', 'client s/GB']), 'rate', 'by cpu'],
-  ];
+  const names = peers.map(({ name }) => name);
+  const [rates, costs] = [new Comparison('MB/s', names), new Comparison('CPU time per GB, s', names)];
   for (const client of values.clients.split(',')) {
     for (const streams of values.streams.split(',').map(Number)) {
       const megabytes = Math.ceil(Number(values.megabytes) / streams);
-      const measures = new Map<string, Measure[]>();
+      process.stderr.write(`${client}, ${streams} streams\n`);
       for (let round = 0; round <= Number(values.rounds); round++) {
         for (const peer of peers) {
           const freeMemory = preparePageCacheMemory(Number(values.megabytes) + SPARE_MEGABYTES);
-          for (const way of ['write', 'read'] as const) {
-            const measure = await measureOnce(peer, clients[client] as Client, way, streams, megabytes);
-            const key = `${way} ${peer.name}`;
+          for (const operation of ['write', 'read'] as const) {
+            const measure = await measureOnce(peer, clients[client] as Client, operation, streams, megabytes);
             // The first round warms both sides up.
-            if (round > 0) measures.set(key, [...(measures.get(key) ?? []), measure]);
+            if (round === 0) continue;
+            const row = `${client}: ${operation} ${streams}`;
+            rates.record(row, peer.name, [measure.perSecond]);
+            costs.record(`${row}: datanode`, peer.name, [measure.secondsPerGb]);
+            costs.record(`${row}: client`, peer.name, [measure.clientSecondsPerGb]);
           }
           await clearDirectoryAndAwaitDeletion(peer, DIRECTORY);
           freeMemory();
         }
       }
-      for (const way of ['write', 'read'] as const) {
-        const medians = peers.map((peer) => medianMeasure(measures.get(`${way} ${peer.name}`) as Measure[]));
-        const [first, second] = medians as [Measure, Measure?];
-        const cells = medians.flatMap((all) => [
-          all.perSecond.toFixed(0),
-          all.secondsPerGb.toFixed(2),
-          all.clientSecondsPerGb.toFixed(2),
-        ]);
-        const ratios = second ? [second.perSecond / first.perSecond, first.secondsPerGb / second.secondsPerGb] : [];
-        rows.push([`${client}: ${way} ${streams}`, ...cells, ...ratios.map((each) => each.toFixed(2))]);
-        process.stderr.write(`${rows.at(-1)?.join('  ')}\n`);
-      }
     }
   }
-  process.stdout.write(markdownTable(rows));
+  process.stdout.write(rates.toMarkdown() + costs.toMarkdown());
 }
 
 async function measureOnce(
   peer: BenchmarkedSystem,
   client: Client,
-  way: Way,
+  operation: Operation,
   streams: number,
   megabytes: number,
 ): Promise<Measure> {
@@ -134,7 +124,7 @@ async function measureOnce(
   const clientsMs = (): number => cpuMs(process.pid) + exitedChildrenCpuMs() + (java ? cpuMs(java.pid) : 0);
   const [beforeMs, clientsBeforeMs] = [cpuMs(datanode), clientsMs()];
   const startMs = performance.now();
-  await client(peer, way, streams, megabytes);
+  await client(peer, operation, streams, megabytes);
   const tookMs = performance.now() - startMs;
   return {
     perSecond: total / (tookMs / 1000),
@@ -143,28 +133,18 @@ async function measureOnce(
   };
 }
 
-/** The median of each figure. */
-function medianMeasure(all: readonly Measure[]): Measure {
-  const middle = (figure: keyof Measure): number => median(all.map((each) => each[figure]));
-  return {
-    perSecond: middle('perSecond'),
-    secondsPerGb: middle('secondsPerGb'),
-    clientSecondsPerGb: middle('clientSecondsPerGb'),
-  };
-}
-
 /**
  * A cheap load in this process, which leaves most of the two cores to the datanode. Each stream moves one file of one
  * block after another.
  */
-async function own(peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number): Promise<void> {
+async function own(peer: BenchmarkedSystem, operation: Operation, streams: number, megabytes: number): Promise<void> {
   await Promise.all(
     Array.from({ length: streams }, async (_, stream) => {
       const namenode = await LoadConnection.open(peer.rpc, protocols.client, userInfo().username);
       for (let from = 0; from < megabytes; from += MAX_MEGABYTES) {
         const path = `${DIRECTORY}/own-${stream}-${from}`;
         const lengthBytes = Math.min(MAX_MEGABYTES, megabytes - from) * MB;
-        if (way === 'write') await writeSingleBlockFile(namenode, path, lengthBytes);
+        if (operation === 'write') await writeSingleBlockFile(namenode, path, lengthBytes);
         else await readFirstBlock(namenode, path);
       }
       namenode.close();
@@ -173,23 +153,28 @@ async function own(peer: BenchmarkedSystem, way: Way, streams: number, megabytes
 }
 
 /** Hadoop's own client: one process for all runs, with a thread for each stream. */
-async function hadoop(peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number): Promise<void> {
+async function hadoop(
+  peer: BenchmarkedSystem,
+  operation: Operation,
+  streams: number,
+  megabytes: number,
+): Promise<void> {
   if (java === undefined) {
     const args = ['-Xmx1g', '-cp', await hadoopClassPath(peer.conf), JAVA];
     const { pid, stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
-    java = { pid: pid as number, orders: stdin, answers: createInterface(stdout)[Symbol.asyncIterator]() };
+    java = { pid: pid as number, requests: stdin, responses: createInterface(stdout)[Symbol.asyncIterator]() };
   }
-  java.orders.write(`hdfs://${peer.rpc}${DIRECTORY} ${way} ${streams} ${megabytes}\n`);
-  if ((await java.answers.next()).done) throw new Error(`Hadoop's client could not ${way} at ${peer.name}`);
+  java.requests.write(`hdfs://${peer.rpc}${DIRECTORY} ${operation} ${streams} ${megabytes}\n`);
+  if ((await java.responses.next()).done) throw new Error(`Hadoop's client could not ${operation} at ${peer.name}`);
 }
 
 /** The Go client (colinmarc/hdfs): one process for each stream. */
-async function go(peer: BenchmarkedSystem, way: Way, streams: number, megabytes: number): Promise<void> {
+async function go(peer: BenchmarkedSystem, operation: Operation, streams: number, megabytes: number): Promise<void> {
   const source = join(scratch, `${megabytes}`);
   // This happens in the first round, which does not count.
   if (!existsSync(source))
     writeFileSync(source, randomFillSync(Buffer.allocUnsafeSlow(megabytes * MB)), { flush: true });
-  const command = way === 'write' ? '"$0" put "$1" "$2"' : '"$0" cat "$2" > /dev/null';
+  const command = operation === 'write' ? '"$0" put "$1" "$2"' : '"$0" cat "$2" > /dev/null';
   await Promise.all(
     Array.from({ length: streams }, (_, stream) =>
       runProgram('sh', ['-c', command, GO, source, `hdfs://${peer.rpc}${DIRECTORY}/go-${stream}`]),

@@ -64,8 +64,8 @@ const LOADS: Readonly<Record<string, () => Promise<void>>> = {
       const { datanodes, webhdfs } = cluster.description;
       const pid = datanodes[0]?.pid as number;
       await writeAndRead('AES: ', cluster, client, pid, filesOf(client));
-      const answer = await http.fetch(new URL('/webhdfs/v1/?op=GETDELEGATIONTOKEN', webhdfs));
-      const { Token } = (await answer.json()) as { Token: { urlString: string } };
+      const response = await http.fetch(new URL('/webhdfs/v1/?op=GETDELEGATIONTOKEN', webhdfs));
+      const { Token } = (await response.json()) as { Token: { urlString: string } };
       const overWeb = <T>(work: (web: WebHdfsClient) => Promise<T>): Promise<T> => {
         const web = new WebHdfsClient(webhdfs, user, Token.urlString);
         return work(web).finally(() => web.close());

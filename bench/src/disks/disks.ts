@@ -1,14 +1,14 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { parseSystemName } from '../peers/index.js';
-import { markdownTable } from '../report/index.js';
+import { Comparison, formatFigure, isDuration, median } from '../report/index.js';
 import type { HadoopSettings } from './cluster.js';
 import { type DiskSpeed, HARD_DISK_SPEED } from './emulated-disk.js';
 import { measureDatanodeRestart, measureFourDisks, measureOneDisk } from './scenarios.js';
 import { Testbed } from './testbed.js';
 import { DISK_WORKLOADS, type DiskBenchPlan, type DiskWorkloadName } from './workloads.js';
 
-/** How much does a datanode get out of a disk, with a cold cache? bench/README.md describes the method and the options. */
+/** How much does a datanode get out of a disk, with a cold cache? bench/results/disks.md describes the method and the options. */
 const { values } = parseArgs({
   options: {
     peers: { type: 'string', default: 'apache,rfs' },
@@ -16,6 +16,7 @@ const { values } = parseArgs({
     disk: { type: 'string', default: 'hdd' },
     fs: { type: 'string', default: 'ext4' },
     'readahead-kb': { type: 'string', default: '128' },
+    rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '10' },
     replicas: { type: 'string', default: '200000' },
     define: { type: 'string', short: 'D', multiple: true, default: [] },
@@ -27,11 +28,12 @@ const DISKS = {
   cloud: { iops: 3000, megabytesPerSecond: 125, kind: 'cloud' },
 } satisfies Record<string, DiskSpeed>;
 
+/** The rounds of one row with one set of settings. */
 interface Measurement {
   readonly peer: string;
   readonly row: DiskWorkloadName;
   readonly settings: HadoopSettings;
-  readonly figure: number;
+  readonly figures: number[];
 }
 
 const peers = values.peers.split(',').map(parseSystemName);
@@ -43,7 +45,7 @@ if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FU
 // Only a regular exit removes the testbed.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
-const measurements: Measurement[] = [];
+const measurements = new Map<string, Measurement>();
 for (const scene of [measureOneDisk, measureDatanodeRestart, measureFourDisks]) {
   for (const peer of peers) {
     const testbed = new Testbed();
@@ -63,59 +65,55 @@ function planFor(peer: string): DiskBenchPlan {
   return {
     disk,
     fileSystem,
+    rounds: Number(values.rounds),
     seconds: Number(values.seconds),
     replicas: Number(values.replicas),
     runsOf<Name extends DiskWorkloadName>(offered: readonly Name[]) {
       const runs = new Map<string, { settings: HadoopSettings; rows: Name[] }>();
       for (const row of offered.filter((each) => rows.includes(each))) {
         for (const settings of candidatesOf(row)) {
-          runs.set(textOf(settings), { settings, rows: [...(runs.get(textOf(settings))?.rows ?? []), row] });
+          runs.set(formatSettings(settings), {
+            settings,
+            rows: [...(runs.get(formatSettings(settings))?.rows ?? []), row],
+          });
         }
       }
       return [...runs.values()];
     },
     record(row, settings, figure, details) {
-      measurements.push({ peer, row, settings, figure });
+      const key = `${peer} ${row} ${formatSettings(settings)}`;
+      measurements.set(key, { peer, row, settings, figures: [...(measurements.get(key)?.figures ?? []), figure] });
       const after = `after ${Math.round(process.uptime())} s`;
-      process.stderr.write(`${after}: ${peer} ${row} ${format(figure)} (${textOf(settings)}; ${details})\n`);
+      process.stderr.write(
+        `${after}: ${peer} ${row} ${formatFigure(figure)} (${formatSettings(settings)}; ${details})\n`,
+      );
     },
   };
 }
 
 function resultTable(): string {
   const names = peers.map(({ name }) => name);
-  const lines = rows.map((row) => {
-    const { title, limit, isLowerBetter } = DISK_WORKLOADS[row];
-    const best = names.map(
-      (peer) =>
-        measurements
-          .filter((each) => each.peer === peer && each.row === row)
-          .sort((a, b) => (isLowerBetter ? a.figure - b.figure : b.figure - a.figure))[0]!,
-    );
-    const [first, second] = best.map(({ figure }) => figure);
-    return [
-      title,
-      limit === undefined ? '-' : format(limit(disk)),
-      ...best.map(({ figure }) => format(figure)),
-      ...(names.length === 2 ? [(second! / first!).toFixed(2)] : []),
-      ...best.filter(({ peer }) => peer === 'apache').map(({ settings }) => textOf(settings)),
-    ];
-  });
-  const header = [
+  const comparison = new Comparison(
     `${values.disk}, ${fileSystem.type}, kernel readahead ${fileSystem.readaheadKb} KB`,
-    "the disk's limit",
-    ...names,
-    ...(names.length === 2 ? [names.toReversed().join(' / ')] : []),
-    ...(names.includes('apache') ? ["Apache's dfs.datanode.*"] : []),
-  ];
-  return markdownTable([header, ...lines]);
+    names,
+  );
+  for (const row of rows) {
+    const { title, limit } = DISK_WORKLOADS[row];
+    for (const peer of names) {
+      const { figures, settings } = [...measurements.values()]
+        .filter((each) => each.peer === peer && each.row === row)
+        .sort((a, b) => median(a.figures) - median(b.figures))
+        .at(isDuration(title) ? 0 : -1)!;
+      comparison.record(title, peer, figures, {
+        "the disk's limit": limit === undefined ? '-' : formatFigure(limit(disk)),
+        ...(peer === 'apache' && { "Apache's dfs.datanode.*": formatSettings(settings) }),
+      });
+    }
+  }
+  return comparison.toMarkdown();
 }
 
-function textOf(settings: HadoopSettings): string {
+function formatSettings(settings: HadoopSettings): string {
   const words = Object.entries(settings).map(([key, value]) => `${key.replace('dfs.datanode.', '')}=${value}`);
   return words.join(' ') || 'defaults';
-}
-
-function format(figure: number): string {
-  return figure < 1 ? figure.toPrecision(2) : figure.toFixed(figure < 100 ? 1 : 0);
 }

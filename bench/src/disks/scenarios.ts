@@ -51,7 +51,7 @@ export async function measureOneDisk(
     if (rows.includes('spark')) query ??= await prepareSpark(testbed, cluster);
     // The warm-up of the compilers.
     await load(`hflush size=300 count=500 + read ${LARGE_FILES} + pread ${LARGE_FILES} size=65536`);
-    for (const row of rows) {
+    for (const row of repeated(rows, plan.rounds)) {
       await disk.evictReplicas();
       await disk.setSpeed(plan.disk);
       const { result, work } = await EmulatedDisk.during([disk], measures[row]);
@@ -59,6 +59,10 @@ export async function measureOneDisk(
       await disk.setSpeed(UNLIMITED_DISK_SPEED);
     }
   }
+}
+
+function repeated<T>(items: readonly T[], count: number): T[] {
+  return Array.from({ length: count }, () => items).flat();
 }
 
 /** Writes the table and warms Spark up. Returns a function that runs the query, and gives its duration in seconds. */
@@ -87,12 +91,15 @@ export async function measureDatanodeRestart(
   createSparseReplicas(join(disk.mountPoint, 'data/current'), plan.replicas);
   const serve = () => cluster.startDatanode(run.settings, 'read name=/file count=1');
   await serve();
-  await cluster.stopDatanode();
-  disk.remount();
-  // At the reduced speed of the other rows, a scan would take minutes.
-  await disk.setSpeed(plan.disk.kind === 'hdd' ? { iops: 150, megabytesPerSecond: 150, kind: 'hdd' } : plan.disk);
-  const { work } = await EmulatedDisk.during([disk], serve);
-  plan.record('restart', run.settings, work.busySeconds, formatDiskActivity(work));
+  for (let round = 0; round < plan.rounds; round++) {
+    await cluster.stopDatanode();
+    disk.remount();
+    // At the reduced speed of the other rows, a scan would take minutes.
+    await disk.setSpeed(plan.disk.kind === 'hdd' ? { iops: 150, megabytesPerSecond: 150, kind: 'hdd' } : plan.disk);
+    const { work } = await EmulatedDisk.during([disk], serve);
+    plan.record('restart', run.settings, work.busySeconds, formatDiskActivity(work));
+    await disk.setSpeed(UNLIMITED_DISK_SPEED);
+  }
 }
 
 /** The replicas of the files of bench/src/scale. They are created in rbw and moved in a scattered order, as in a large cluster. */
@@ -126,18 +133,20 @@ export async function measureFourDisks(
   if (runs.length === 0) return;
   const disks = [1, 2, 3, 4].map((number) => new EmulatedDisk(testbed, `disk${number}`, plan.fileSystem, 8 * MIB));
   const cluster = await DiskBenchCluster.start(testbed, peer, disks);
-  for (const { settings, rows } of runs) {
+  // Each round has a new datanode process, which does not know the slow disk yet.
+  for (const [round, { settings, rows }] of repeated(runs, plan.rounds).entries()) {
+    for (const disk of disks) await disk.setSpeed(UNLIMITED_DISK_SPEED);
     await cluster.killDatanode();
     await cluster.startDatanode(settings);
     // The warm-up of the compilers. It also creates the directory for the replicas on each disk.
-    await cluster.load(`write name=/warm-up/ length=${8 * MIB} threads=4 count=8`);
+    await cluster.load(`write name=/${round}/warm-up/ length=${8 * MIB} threads=4 count=8`);
     for (const row of rows) {
       for (const [index, disk] of disks.entries()) {
         await disk.evictReplicas();
         await disk.setSpeed(row === 'slow' && index === 0 ? SLOW_DISK_SPEED : HEALTHY_DISK_SPEED);
       }
       const seconds = row === 'slow' ? 2 * plan.seconds : plan.seconds;
-      const write = () => cluster.load(`write name=/${row}/ length=${8 * MIB} threads=4 seconds=${seconds}`);
+      const write = () => cluster.load(`write name=/${round}/${row}/ length=${8 * MIB} threads=4 seconds=${seconds}`);
       const { result, work } = await EmulatedDisk.during(disks, write);
       plan.record(row, settings, result.megabytesPerSecond, formatDiskCost(work, result.megabytes));
     }

@@ -14,11 +14,11 @@ export const SLOW_DISK_SPEED: DiskSpeed = { iops: 2, megabytesPerSecond: 2, kind
 
 /** A row of the table. */
 interface DiskWorkload {
+  /** Ends with the unit. */
   readonly title: string;
-  readonly isLowerBetter?: true;
   /** The best figure that the disk allows, without the checksums and the file system's metadata. */
   readonly limit?: (disk: DiskSpeed) => number;
-  /** Apache runs with each of these settings, and its best figure counts. rfs runs with its defaults. */
+  /** Apache runs with each of these settings, and its best median counts. rfs runs with its defaults. */
   readonly apache: readonly HadoopSettings[];
 }
 
@@ -35,7 +35,7 @@ const parquetSeconds = (disk: DiskSpeed): number =>
   minDiskServiceSeconds(disk, 1 + READ_COLUMNS, READ_COLUMNS * COLUMN_BYTES);
 
 const ALL = {
-  hflush: { title: 'median hflush beside 24 readers, ms', isLowerBetter: true, apache: [{}] },
+  hflush: { title: 'median hflush beside 24 readers, ms', apache: [{}] },
   pread: {
     title: 'preads of 1 MB per second',
     limit: (disk) => 1 / minDiskServiceSeconds(disk, 1, MIB),
@@ -53,11 +53,10 @@ const ALL = {
   },
   hsync: {
     title: 'longest hsync beside a bulk writer, s',
-    isLowerBetter: true,
     limit: (disk) => minDiskServiceSeconds(disk, 1, 0),
     apache: [{}, { 'dfs.datanode.sync.behind.writes': true }],
   },
-  restart: { title: 'disk time until it serves after a clean stop, s', isLowerBetter: true, apache: [{}] },
+  restart: { title: 'disk time until it serves after a clean stop, s', apache: [{}] },
   equal: {
     title: 'writes with four equal disks, MB/s',
     limit: () => 4 * HEALTHY_DISK_SPEED.megabytesPerSecond,
@@ -70,7 +69,6 @@ const ALL = {
   },
   spark: {
     title: 'Spark query on cold Parquet files, s',
-    isLowerBetter: true,
     limit: (disk) => FILES * parquetSeconds(disk),
     apache: readaheads(1, 2),
   },
@@ -83,6 +81,7 @@ export const DISK_WORKLOADS: Readonly<Record<DiskWorkloadName, DiskWorkload>> = 
 export interface DiskBenchPlan {
   readonly disk: DiskSpeed;
   readonly fileSystem: LocalFileSystemOptions;
+  readonly rounds: number;
   /** The duration of a load that does not end by itself. */
   readonly seconds: number;
   /** The number of replicas of the row `restart`. */

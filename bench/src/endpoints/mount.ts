@@ -12,14 +12,14 @@ import {
   SERVER_AND_LOAD_CORES,
   withScratchDirectory,
 } from '../peers/index.js';
-import { markdownTable } from '../report/index.js';
+import { Comparison } from '../report/index.js';
 
 /**
- * How fast is one large file read and written through `rfs mount`, compared with `rfs fs`? The ways take turns, and the
- * best round of each counts. All processes may use both cores. It needs /dev/fuse.
+ * How fast is one large file read and written through `rfs mount`, compared with `rfs fs`? They take turns.
+ * All processes may use both cores. It needs /dev/fuse.
  */
 const { values } = parseArgs({
-  options: { megabytes: { type: 'string', default: '2048' }, rounds: { type: 'string', default: '5' } },
+  options: { megabytes: { type: 'string', default: '2048' }, rounds: { type: 'string', default: '3' } },
 });
 const megabytes = Number(values.megabytes);
 
@@ -41,27 +41,23 @@ await withScratchDirectory('mount', async (directory) => {
     const fs = `"${process.execPath}" "${RFS_PROGRAM_PATH}" fs`;
     const zeros = `dd if=/dev/zero bs=1M count=${megabytes} status=none`;
     // Each open drops the kernel's pages of the file, so every round reads from the datanode.
-    const ways = [
-      { name: 'rfs fs -put', command: `${zeros} | ${fs} -put -f - /file` },
-      { name: 'dd to the mount', command: `${zeros} of="${mounted}/file"` },
-      { name: 'rfs fs -cat', command: `${fs} -cat /file > /dev/null` },
-      { name: 'cat from the mount', command: `cat "${mounted}/file" > /dev/null` },
-    ].map((way) => ({ ...way, tookMs: Number.POSITIVE_INFINITY, spentMs: Number.POSITIVE_INFINITY }));
+    const commands = [
+      ['write', 'rfs fs', `${zeros} | ${fs} -put -f - /file`],
+      ['write', 'the mount', `${zeros} of="${mounted}/file"`],
+      ['read', 'rfs fs', `${fs} -cat /file > /dev/null`],
+      ['read', 'the mount', `cat "${mounted}/file" > /dev/null`],
+    ] as const;
+    const comparison = new Comparison(`${megabytes} MB`, ['rfs fs', 'the mount']);
     const spentMs = () => cpuMs(mount.pid as number) + exitedChildrenCpuMs();
     for (let round = 0; round < Number(values.rounds); round++) {
-      for (const way of ways) {
+      for (const [operation, client, command] of commands) {
         const [startMs, beforeMs] = [performance.now(), spentMs()];
-        await runProgram('sh', ['-c', way.command]);
-        way.tookMs = Math.min(way.tookMs, performance.now() - startMs);
-        way.spentMs = Math.min(way.spentMs, spentMs() - beforeMs);
+        await runProgram('sh', ['-c', command]);
+        comparison.record(`${operation}, MB/s`, client, [(1000 * megabytes) / (performance.now() - startMs)]);
+        comparison.record(`${operation}, the client's CPU time, s`, client, [(spentMs() - beforeMs) / 1000]);
       }
     }
-    const rows = ways.map((way) => [
-      way.name,
-      ((1000 * megabytes) / way.tookMs).toFixed(0),
-      (way.spentMs / 1000).toFixed(2),
-    ]);
-    process.stdout.write(markdownTable([[`${megabytes} MB by`, 'MB/s', 'cpu s of the client side'], ...rows]));
+    process.stdout.write(comparison.toMarkdown());
   } finally {
     mount.kill();
     await ended;

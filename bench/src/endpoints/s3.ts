@@ -12,7 +12,7 @@ import {
   startSeaweed,
   withScratchDirectory,
 } from '../peers/index.js';
-import { type RoundResults, resultsToJson, roundsTable } from '../report/index.js';
+import { type RoundResults, resultsTable, resultsToJson } from '../report/index.js';
 
 /**
  * How fast is the S3 gateway? rfs (gateway, namenode, datanode) and SeaweedFS each have one replica, and take turns on
@@ -108,7 +108,7 @@ async function compare(peers: readonly BenchmarkedS3Server[]): Promise<void> {
     );
   const results = (kind: 'byClock' | 'byCpu') => new Map(peers.map((peer) => [peer.name, roundsOf(peer, kind)]));
   const memory = peers.map((peer) => `${peer.name} ${peakMemoryMb(peer.pids[0] as number).toFixed(0)} MB`).join(', ');
-  const tables = [roundsTable('over S3', results('byClock')), roundsTable('by CPU time', results('byCpu'))];
+  const tables = [resultsTable('over S3', results('byClock')), resultsTable('by CPU time', results('byCpu'))];
   const text = `${tables.join('')}The most memory of the process that serves S3: ${memory}\n`;
   process.stdout.write(values.json ? resultsToJson(results('byClock')) : text);
 }
@@ -137,5 +137,5 @@ async function share(
 }
 
 function expect(isRight: boolean): void {
-  if (!isRight) throw new Error('an answer has the wrong length');
+  if (!isRight) throw new Error('a response has the wrong length');
 }

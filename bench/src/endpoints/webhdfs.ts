@@ -11,7 +11,7 @@ import {
   pinToLoadCore,
   runProgram,
 } from '../peers/index.js';
-import { median, ratioTable, resultsToJson } from '../report/index.js';
+import { median, resultsTable, resultsToJson } from '../report/index.js';
 
 /**
  * How fast is WebHDFS? One namenode and one datanode run on one core, the client on the other. Measured are:
@@ -65,21 +65,23 @@ const results = await measureEachSystem(
   },
 );
 process.stdout.write(
-  values.json ? resultsToJson(results) : ratioTable(values.secure ? 'over WebHDFS with TLS' : 'over WebHDFS', results),
+  values.json
+    ? resultsToJson(results)
+    : resultsTable(values.secure ? 'over WebHDFS with TLS' : 'over WebHDFS', results),
 );
 
 async function statuses(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const count = Number(values.statuses);
   const clients = await warmClients(peer);
-  const ask = async (client: WebHdfsClient): Promise<void> => {
+  const getStatus = async (client: WebHdfsClient): Promise<void> => {
     let seen = '';
-    await client.ask('GET', '/warm', 'op=GETFILESTATUS', 200, (bytes) => {
+    await client.request('GET', '/warm', 'op=GETFILESTATUS', 200, (bytes) => {
       seen += bytes.toString('latin1');
     });
     if (!seen.includes('"type":"FILE"')) throw new Error(`no status of a file: ${seen}`);
   };
-  await share(clients, count / 4, ask);
-  const perSecond = await share(clients, count, ask);
+  await share(clients, count / 4, getStatus);
+  const perSecond = await share(clients, count, getStatus);
   for (const client of clients) client.close();
   return new Map([['GETFILESTATUS, ops/s', perSecond]]);
 }
@@ -94,7 +96,7 @@ async function streams(peer: BenchmarkedSystem): Promise<Map<string, number>> {
     const wroteMs = performance.now();
     await checkedRead(client, `/stream-${round}`);
     const readMs = performance.now();
-    await client.ask('DELETE', `/stream-${round}`, 'op=DELETE');
+    await client.request('DELETE', `/stream-${round}`, 'op=DELETE');
     if (round === 0) continue; // the first warms both sides up
     writes.push(megabytes / ((wroteMs - startMs) / 1000));
     reads.push(megabytes / ((readMs - wroteMs) / 1000));
@@ -151,7 +153,7 @@ async function seeks(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   return new Map([['seek and read 16 KB, reads/s', Number(output)]]);
 }
 
-/** Clients that have made one request each, and a file to ask for. */
+/** Clients that have made one request each, and a file to getStatus for. */
 async function warmClients(peer: BenchmarkedSystem): Promise<WebHdfsClient[]> {
   const clients = Array.from({ length: connections }, () => new WebHdfsClient(peer.http, USER, peer.token));
   await clients[0]?.create('/warm', piece.subarray(0, SMALL_BYTES), 1);

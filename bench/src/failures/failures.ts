@@ -2,16 +2,16 @@ import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { Testbed } from '../disks/index.js';
-import { parseSystemName, sleep, sparkPython } from '../peers/index.js';
-import { formatMedianWithRange, markdownTable } from '../report/index.js';
+import { type BenchmarkedSystemName, parseSystemName, sleep, sparkPython } from '../peers/index.js';
+import { Comparison } from '../report/index.js';
 import { type ClientSettings, HostCluster } from './cluster.js';
 
-/** What does a job notice when a machine restarts or freezes? bench/README.md describes the scenes. */
+/** What does a job notice when a machine restarts or freezes? bench/results/failures.md describes the scenes. */
 const { values } = parseArgs({
   options: {
     peers: { type: 'string', default: 'apache,rfs' },
     scenes: { type: 'string', default: 'rolling,three,freeze,spark,namenode' },
-    rounds: { type: 'string', default: '1' },
+    rounds: { type: 'string', default: '3' },
   },
 });
 const LOAD = resolve(import.meta.dirname, '../../java/FailureLoad.java');
@@ -25,13 +25,15 @@ type Figures = Record<string, number>;
 interface Scene {
   readonly datanodes: number;
   readonly namenodes: number;
+  /** True if the scene only waits for timeouts, so that all systems can play it at the same time. */
+  readonly isConcurrent?: true;
   play(cluster: HostCluster): Promise<Figures>;
 }
 
 const SCENES: Readonly<Record<string, Scene>> = {
   rolling: { datanodes: 5, namenodes: 1, play: (cluster) => restart(cluster, 5, 'five datanodes restart in turn') },
   three: { datanodes: 3, namenodes: 1, play: (cluster) => restart(cluster, 1, 'one of three datanodes restarts') },
-  freeze: { datanodes: 5, namenodes: 1, play: freezeDatanode },
+  freeze: { datanodes: 5, namenodes: 1, isConcurrent: true, play: freezeDatanode },
   spark: { datanodes: 5, namenodes: 1, play: freezeDatanodeDuringJob },
   namenode: { datanodes: 3, namenodes: 3, play: freezeNamenode },
 };
@@ -45,32 +47,33 @@ const scenes = values.scenes.split(',').map((name) => {
 // Only a regular exit removes the testbed.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
-/** For each row and peer, the figures of all rounds. */
-const results = new Map<string, number[][]>();
+const comparison = new Comparison(
+  '',
+  peers.map(({ name }) => name),
+);
 for (let round = 0; round < Number(values.rounds); round++) {
   for (const scene of scenes) {
-    for (const [column, peer] of peers.entries()) {
-      // Apache's failover would need ZooKeeper.
-      if (peer.name === 'apache' && scene.namenodes > 1) continue;
-      const testbed = new Testbed();
-      const cluster = new HostCluster(testbed, peer, scene.datanodes, scene.namenodes);
-      await cluster.start();
-      const figures = await scene.play(cluster).finally(testbed.close);
-      process.stderr.write(`after ${Math.round(process.uptime())} s: ${peer.name} ${JSON.stringify(figures)}\n`);
-      for (const [row, figure] of Object.entries(figures)) {
-        const cells = results.get(row) ?? peers.map((): number[] => []);
-        cells[column]!.push(figure);
-        results.set(row, cells);
-      }
-    }
+    // Apache's failover would need ZooKeeper.
+    const players = peers.filter(({ name }) => name !== 'apache' || scene.namenodes === 1);
+    if (scene.isConcurrent) await playTogether(scene, players);
+    else for (const peer of players) await playTogether(scene, [peer]);
   }
 }
-const rows = [...results].map(([row, cells]) => [row, ...cells.map(formatCell)]);
-process.stdout.write(markdownTable([['lower is better', ...peers.map(({ name }) => name)], ...rows]));
+process.stdout.write(comparison.toMarkdown());
 
-function formatCell(figures: readonly number[]): string {
-  if (figures.length > 1) return formatMedianWithRange(figures);
-  return figures[0]?.toLocaleString('en', { maximumFractionDigits: figures[0] < 10 ? 1 : 0 }) ?? '-';
+/** Starts all clusters first, so that no start disturbs a measurement. */
+async function playTogether(scene: Scene, players: readonly BenchmarkedSystemName[]): Promise<void> {
+  const runs = players.map((peer) => {
+    const testbed = new Testbed();
+    return { name: peer.name, testbed, cluster: new HostCluster(testbed, peer, scene.datanodes, scene.namenodes) };
+  });
+  await Promise.all(runs.map(({ cluster }) => cluster.start()));
+  const results = await Promise.all(runs.map(({ cluster }) => scene.play(cluster)));
+  for (const [at, { name, testbed }] of runs.entries()) {
+    testbed.close();
+    process.stderr.write(`after ${Math.round(process.uptime())} s: ${name} ${JSON.stringify(results[at])}\n`);
+    for (const [row, figure] of Object.entries(results[at]!)) comparison.record(row, name, [figure]);
+  }
 }
 
 async function startLoad(cluster: HostCluster, settings: ClientSettings) {
@@ -98,6 +101,7 @@ async function restart(cluster: HostCluster, count: number, title: string): Prom
   return {
     [`${title}: failed logs of 16`]: recommended!.failed!,
     [`${title}: the same with a default client`]: byDefault!.failed!,
+    [`${title}: longest \`hflush\`, s`]: recommended!.longest!,
   };
 }
 

@@ -2,7 +2,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { type HadoopSettings, Testbed } from '../disks/index.js';
 import { parseSystemName } from '../peers/index.js';
-import { markdownTable } from '../report/index.js';
+import { Comparison, formatFigure } from '../report/index.js';
 import { connectionStormScenario } from './connection-storm.js';
 import { maxClusterSizeScenario } from './max-cluster-size.js';
 import { placementScenario } from './placement.js';
@@ -22,13 +22,12 @@ const SCENES: Readonly<Record<string, FleetScenario>> = {
   placement: placementScenario,
   readers: repairWithReadersScenario,
 };
-/** The name of the tuned Apache in `--peers`. */
-const TUNED = 'tuned';
 
-/** How fast does a namenode repair, place and learn the replicas of many datanodes? bench/README.md describes the scenes. */
+/** How fast does a namenode repair, place and learn the replicas of many datanodes? bench/results/repair.md describes the scenes. */
 const { values } = parseArgs({
   options: {
-    peers: { type: 'string', default: `rfs,apache,${TUNED}` },
+    peers: { type: 'string', default: 'apache,rfs' },
+    rounds: { type: 'string', default: '3' },
     scenes: { type: 'string', default: Object.keys(SCENES).join() },
     timeout: { type: 'string', default: '120' },
     'block-mb': { type: 'string', default: '16' },
@@ -38,10 +37,7 @@ const { values } = parseArgs({
 });
 const systems = values.peers
   .split(',')
-  .map(
-    (text): SystemUnderTest =>
-      text === TUNED ? { name: TUNED, isApache: true } : { ...parseSystemName(text), isApache: text === 'apache' },
-  );
+  .map((text): SystemUnderTest => ({ ...parseSystemName(text), isApache: text === 'apache' }));
 const names = values.scenes.split(',');
 const defined: HadoopSettings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
 if (!names.every((name) => name in SCENES)) throw new Error(`--scenes must be some of ${Object.keys(SCENES)}`);
@@ -49,21 +45,25 @@ if (values.failover && systems.some(({ isApache }) => isApache)) throw new Error
 // Only a regular exit removes the testbeds.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
-const lines = [['', ...systems.map(({ name }) => name), 'limit']];
-for (const name of names) lines.push(...(await playOnAll(SCENES[name]!)));
-process.stdout.write(markdownTable(lines));
+const comparison = new Comparison(
+  '',
+  systems.map(({ name }) => name),
+);
+for (let round = 0; round < Number(values.rounds); round++) {
+  for (const name of names) await playOnAll(SCENES[name]!);
+}
+process.stdout.write(comparison.toMarkdown());
 
-/** Returns the scene's lines of the table. */
-async function playOnAll({ play, tuning, isConcurrent }: FleetScenario): Promise<string[][]> {
-  const rows = new Map<string, string[]>();
+async function playOnAll({ play, tuning, isConcurrent }: FleetScenario): Promise<void> {
   const playOn = async (system: SystemUnderTest): Promise<void> => {
     const record: ScenarioRun['record'] = (row, figure, limit) => {
-      const cells = rows.get(row) ?? [row, ...systems.map(() => '-'), limit === undefined ? '-' : format(limit)];
-      rows.set(row, cells.with(1 + systems.indexOf(system), format(figure)));
-      process.stderr.write(`after ${Math.round(process.uptime())} s: ${system.name}: ${row}: ${format(figure)}\n`);
+      comparison.record(row, system.name, [figure], limit === undefined ? {} : { limit: formatFigure(limit) });
+      process.stderr.write(
+        `after ${Math.round(process.uptime())} s: ${system.name}: ${row}: ${formatFigure(figure)}\n`,
+      );
     };
     const testbed = new Testbed();
-    const settings = { ...(system.name === TUNED && tuning), ...defined };
+    const settings = { ...(system.isApache && tuning), ...defined };
     const options = {
       timeoutSeconds: Number(values.timeout),
       blockBytes: Number(values['block-mb']) * MB,
@@ -71,13 +71,6 @@ async function playOnAll({ play, tuning, isConcurrent }: FleetScenario): Promise
     };
     await play({ testbed, system, settings, record, ...options }).finally(testbed.close);
   };
-  const players = systems.filter(({ name }) => name !== TUNED || tuning !== undefined);
-  if (isConcurrent) await Promise.all(players.map(playOn));
-  else for (const system of players) await playOn(system);
-  return [...rows.values()];
-}
-
-function format(figure: number): string {
-  if (figure === Number.POSITIVE_INFINITY) return `over ${values.timeout}`;
-  return figure.toLocaleString('en', { maximumFractionDigits: figure < 2 ? 2 : Number(figure < 100) });
+  if (isConcurrent) await Promise.all(systems.map(playOn));
+  else for (const system of systems) await playOn(system);
 }

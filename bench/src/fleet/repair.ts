@@ -100,13 +100,18 @@ async function loseRack(run: ScenarioRun, layout: FleetLayout): Promise<void> {
     secondsUntil(() => !blocks.hasSingleReplicas(), run.timeoutSeconds),
   ]);
   const sent = blocks.remaining.map(({ link }) => link.sentBytes);
-  const title = `a rack of 128 MB blocks is lost among ${fleet.datanodes.length.toLocaleString('en')} datanodes, s`;
-  run.record(title, seconds, blocks.minSeconds(reads, layout.replicaBytes));
-  run.record('... until no block has a single replica, s', urgentSeconds);
-  run.record('... replicas copied', fleet.copies, blocks.lostIds.length);
-  run.record('... GB across racks', fleet.network.crossRackBytes / 1e9, minCrossRackBytes / 1e9);
-  run.record('... bytes of the busiest source, relative to the mean', (Math.max(...sent) * sent.length) / sum(sent), 1);
-  if (!run.failsOver) run.record("... the namenode's CPU time, s", (cpuMs(leader.process!.pid!) - cpuBeforeMs) / 1000);
+  const size = `${fleet.datanodes.length.toLocaleString('en')} datanodes`;
+  run.record(`${size}: repair after the loss of a rack, s`, seconds, blocks.minSeconds(reads, layout.replicaBytes));
+  run.record(`${size}: until no block has a single replica, s`, urgentSeconds);
+  run.record(`${size}: replicas copied`, fleet.copies, blocks.lostIds.length);
+  run.record(`${size}: GB across racks`, fleet.network.crossRackBytes / 1e9, minCrossRackBytes / 1e9);
+  run.record(
+    `${size}: bytes of the busiest source, relative to the mean`,
+    (Math.max(...sent) * sent.length) / sum(sent),
+    1,
+  );
+  if (!run.failsOver)
+    run.record(`${size}: the namenode's CPU time, s`, (cpuMs(leader.process!.pid!) - cpuBeforeMs) / 1000);
 }
 
 async function decommissionOne(run: ScenarioRun): Promise<void> {

@@ -22,7 +22,7 @@ export interface ScenarioRun {
   /** True if the leader of three namenodes is to be killed during a repair. */
   readonly failsOver: boolean;
   /**
-   * Records a cell of the table. An infinite figure means that the timeout has expired.
+   * Records one round. Rows of different scenes need different titles. An infinite figure means that the timeout has expired.
    * @param limit the best figure that the modelled hardware allows
    */
   record(row: string, figure: number, limit?: number): void;
@@ -30,7 +30,7 @@ export interface ScenarioRun {
 
 export interface FleetScenario {
   readonly play: (run: ScenarioRun) => Promise<void>;
-  /** The settings of the tuned Apache. Without any, the scene is not played for that column. */
+  /** The best settings that were found for Apache. rfs runs with its defaults. */
   readonly tuning?: HadoopSettings;
   /** True if the scene mostly waits, so that all systems can play it at the same time. */
   readonly isConcurrent?: boolean;

@@ -32,7 +32,7 @@ export class S3Client {
   }
 
   /**
-   * Returns the length of the answer's body. Throws unless it is a success.
+   * Returns the length of the response's body. Throws unless it is a success.
    * @param path with the query, whose parameters must be sorted and encoded
    */
   async send(method: string, path: string, body: readonly Buffer[] = []): Promise<number> {
@@ -41,16 +41,16 @@ export class S3Client {
     const sent = request({ agent: this.agent, host: this.url.hostname, port: this.url.port, method, path, headers });
     if (body.length > 1) Readable.from(body).pipe(sent);
     else sent.end(body[0]);
-    const answer = await new Promise<IncomingMessage>((resolve, reject) =>
+    const response = await new Promise<IncomingMessage>((resolve, reject) =>
       sent.on('response', resolve).on('error', reject),
     );
     let bytes = 0;
-    answer.on('data', (piece: Buffer) => {
+    response.on('data', (piece: Buffer) => {
       bytes += piece.length;
     });
-    await once(answer, 'end');
-    if ((answer.statusCode as number) >= 300)
-      throw new Error(`${method} ${this.url.origin}${path}: ${answer.statusCode}`);
+    await once(response, 'end');
+    if ((response.statusCode as number) >= 300)
+      throw new Error(`${method} ${this.url.origin}${path}: ${response.statusCode}`);
     return bytes;
   }
 

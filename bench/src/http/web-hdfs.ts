@@ -17,7 +17,7 @@ export class WebHdfsClient {
   }
 
   /** A request that the namenode answers itself; `status` is the expected status. */
-  async ask(method: string, path: string, query: string, status = 200, body?: BodySink): Promise<HttpReply> {
+  async request(method: string, path: string, query: string, status = 200, body?: BodySink): Promise<HttpReply> {
     const reply = await this.namenode.send({ method, target: this.target(path, query) }, body);
     return expected(reply, status, `${method} ${path}`);
   }
@@ -40,7 +40,7 @@ export class WebHdfsClient {
   }
 
   private async redirect(method: string, path: string, query: string): Promise<string> {
-    const reply = await this.ask(method, path, query, 307);
+    const reply = await this.request(method, path, query, 307);
     return headerOf(reply.head, 'location') as string;
   }
 

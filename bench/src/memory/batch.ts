@@ -40,8 +40,8 @@ async function runSession({ conf, webhdfs, s3: gateway }: Cluster, name: string)
   const web = new WebHdfsClient(webhdfs, client.user);
   await web.create(`${directory}/web`, CONTENT, 1);
   await web.open(`${directory}/web`);
-  await web.ask('GET', directory, 'op=LISTSTATUS');
-  await web.ask('GET', `${directory}/missing`, 'op=GETFILESTATUS', 404);
+  await web.request('GET', directory, 'op=LISTSTATUS');
+  await web.request('GET', `${directory}/missing`, 'op=GETFILESTATUS', 404);
   web.close();
 
   const s3 = new S3Client(gateway!);

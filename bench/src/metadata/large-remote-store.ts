@@ -1,4 +1,4 @@
-import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
@@ -23,12 +23,12 @@ import {
   sleep,
   startPostgres,
 } from '../peers/index.js';
-import { hottestFunctions, markdownTable } from '../report/index.js';
+import { markdownTable } from '../report/index.js';
 
 /**
  * Does a namenode on PostgreSQL slow down as the namespace outgrows its cache of 64 MB? Empty files are made in five steps,
- * under V8's profiler, and read at random after a restart. All processes may use both cores. `--dir` keeps the store and the
- * finished steps, so the run goes on after an interruption. At the end it keeps only the profile and the tables, which
+ * and read at random after a restart. All processes may use both cores. `--dir` keeps the store and the
+ * finished steps, so the run goes on after an interruption. At the end it keeps only the tables, which
  * the program then prints again.
  */
 const { values } = parseArgs({ options: { dir: { type: 'string' }, files: { type: 'string', default: '5000000' } } });
@@ -39,7 +39,6 @@ const STEPS = 5;
 const STEP_FILES = Math.ceil(Number(values.files) / STEPS);
 const USER = 'bench';
 const OPEN_FILES = 20_000;
-const PROFILED_FUNCTIONS = 10;
 
 if (!existsSync(REPORT)) await measure();
 process.stdout.write(readFileSync(REPORT));
@@ -48,7 +47,6 @@ async function measure(): Promise<void> {
   mkdirSync(DIRECTORY, { recursive: true });
   const postgres = await startPostgres(join(DIRECTORY, 'postgres'));
   const properties = { 'rfs.store': postgres.url, 'rfs.store.cache-bytes': '64m' };
-  process.env.RFS_NODE_FLAGS = `--cpu-prof --cpu-prof-interval=5000 --cpu-prof-dir=${DIRECTORY}`;
   const namenode = await NamenodeProcess.start(properties, SERVER_AND_LOAD_CORES, join(DIRECTORY, 'name'));
   await createBenchDirectory(namenode.rpc, USER);
   for (let step = finishedSteps().length; step < STEPS; step++) {
@@ -66,17 +64,12 @@ async function measure(): Promise<void> {
     appendFileSync(STEP_ROWS, `${row.map((each) => Math.round(each).toLocaleString('en')).join('\t')}\n`);
     process.stderr.write(`step ${step + 1} of ${STEPS}\n`);
   }
-  const mainThread = `.${namenode.pid}.0.`;
-  // The profile is written only at an orderly end.
   await namenode.kill('SIGTERM');
-  process.env.RFS_NODE_FLAGS = '';
-  const profile = join(DIRECTORY, readdirSync(DIRECTORY).find((name) => name.includes(mainThread))!);
   const tables = [
     [
       ['files', 'files/s', 'µs of CPU: namenode', 'PostgreSQL', "namenode's memory, MB", 'store, MB'],
       ...finishedSteps(),
     ],
-    [['self time in the main thread', '%'], ...hottestFunctions(profile, PROFILED_FUNCTIONS)],
     await restart(namenode),
     await randomReads(namenode),
   ];

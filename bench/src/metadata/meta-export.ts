@@ -95,7 +95,7 @@ async function measurePeer(peer: BenchmarkedSystem): Promise<readonly (readonly 
       : {
           ...Object.fromEntries(FORMATS.map((format) => [format, () => exportTo(file, peer, format)])),
           'first response': () => firstAnswer(file, peer),
-          'next response': () => answer(file, peer),
+          'next response': () => runQuery(file, peer),
         };
   for (const [what, work] of Object.entries(works)) {
     let tookMs = Number.POSITIVE_INFINITY;
@@ -117,18 +117,18 @@ async function measurePeer(peer: BenchmarkedSystem): Promise<readonly (readonly 
 
 async function exportTo(file: string, { http }: BenchmarkedSystem, format: string): Promise<void> {
   const query = new URLSearchParams({ format, 'user.name': userInfo().username });
-  const answer = await fetch(`${http}/api/v1/export?${query}`);
-  if (!answer.ok || answer.body === null) throw new Error(await answer.text());
-  await pipeline(answer.body, createWriteStream(file));
+  const response = await fetch(`${http}/api/v1/export?${query}`);
+  if (!response.ok || response.body === null) throw new Error(await response.text());
+  await pipeline(response.body, createWriteStream(file));
 }
 
 /** Answers a question without earlier exports. */
 function firstAnswer(file: string, peer: BenchmarkedSystem): Promise<void> {
   rmSync(join(directory, 'rfs-tables'), { recursive: true, force: true });
-  return answer(file, peer);
+  return runQuery(file, peer);
 }
 
-async function answer(file: string, { conf }: BenchmarkedSystem): Promise<void> {
+async function runQuery(file: string, { conf }: BenchmarkedSystem): Promise<void> {
   const settings = [`HADOOP_CONF_DIR=${conf}`, `XDG_CACHE_HOME=${directory}`];
   await runProgram('env', [
     ...settings,

@@ -14,7 +14,7 @@ import {
   sleep,
   withScratchDirectory,
 } from '../peers/index.js';
-import { markdownTable, median } from '../report/index.js';
+import { Comparison, median } from '../report/index.js';
 
 /**
  * What do access policies cost? An ordinary user works on one namenode without policies, and then on one with many. Each
@@ -80,8 +80,10 @@ const [without = [], withPolicies = []] = await withScratchDirectory('policies',
   };
   return [await run({}, false), await run({ 'rfs.ranger.policy.file': file }, true)];
 });
-const rows = ['create/s', 'cpu us', 'getFileInfo/s', 'cpu us'].map((name, at) => {
-  const [before = 0, after = 0] = [without[at], withPolicies[at]];
-  return [name, ...[before, after].map((figure) => figure.toFixed(at % 2)), (after / before).toFixed(2)];
-});
-process.stdout.write(markdownTable([['', 'no policies', `${values.policies} policies`, 'ratio'], ...rows]));
+const names = ['no policies', `${values.policies} policies`] as const;
+const comparison = new Comparison('', names);
+for (const [at, row] of ['create, ops/s', 'create, CPU µs', 'getFileInfo, ops/s', 'getFileInfo, CPU µs'].entries()) {
+  comparison.record(row, names[0], [without[at]!]);
+  comparison.record(row, names[1], [withPolicies[at]!]);
+}
+process.stdout.write(comparison.toMarkdown());

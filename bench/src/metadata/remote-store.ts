@@ -38,7 +38,7 @@ async function prepare(properties: Record<string, string>, count: number) {
 
 async function besideLmdb(store: string, count: number): Promise<void> {
   const sides = [await prepare(LOCAL, count), await prepare({ ...LOCAL, 'rfs.store': store }, count)];
-  const rows = [['', 'LMDB /s', 'cpu us', 'remote /s', 'cpu us', 'rate', 'by cpu']];
+  const rows = [['', 'LMDB /s', 'CPU µs', 'remote /s', 'CPU µs', 'speedup', 'by CPU time']];
   for (const name of sides[0]!.operations.keys()) {
     const figures: number[] = [];
     for (const { namenode, load, operations } of sides) {

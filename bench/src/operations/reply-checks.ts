@@ -9,7 +9,7 @@ export const acceptAnyReply: ReplyCheck = () => null;
 
 /** A message whose first field is the boolean true. */
 export const expectTrueReply: ReplyCheck = (reader, end) =>
-  findField(reader, end, 1, VARINT) && reader.varint32() === 1 ? null : 'the answer is false';
+  findField(reader, end, 1, VARINT) && reader.varint32() === 1 ? null : 'the response is false';
 
 /** A message with a file's status in field 1: type (field 1) IS_FILE. */
 export const expectFileStatusReply: ReplyCheck = (reader, end) => {

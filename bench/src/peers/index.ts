@@ -14,7 +14,7 @@ export { preparePageCacheMemory } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { BenchmarkedSystem, BenchmarkedSystemName } from './peer.js';
-export { LOAD_GENERATOR_CORE, parseSystemName, SERVER_AND_LOAD_CORES, SERVER_CORE } from './peer.js';
+export { parseSystemName, SERVER_AND_LOAD_CORES, SERVER_CORE } from './peer.js';
 export { startPostgres } from './postgres.js';
 export {
   anonymousMemoryMb,

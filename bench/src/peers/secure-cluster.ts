@@ -28,8 +28,8 @@ export async function startSecureCluster(
   const stop = async () => void (await runProgram(SCRIPT, ['down', directory]));
   try {
     const [, rpc = '', http = ''] = /hdfs=hdfs:\/\/(\S+) https=(\S+)/.exec(await runProgram('taskset', up)) ?? [];
-    const ask = `. "$0/env"; login hdfs; curl -fsS --cacert "$CA" --negotiate -u : "$WEB/webhdfs/v1/?op=GETDELEGATIONTOKEN"`;
-    const token = JSON.parse(await runProgram('bash', ['-c', ask, directory])).Token.urlString;
+    const script = `. "$0/env"; login hdfs; curl -fsS --cacert "$CA" --negotiate -u : "$WEB/webhdfs/v1/?op=GETDELEGATIONTOKEN"`;
+    const token = JSON.parse(await runProgram('bash', ['-c', script, directory])).Token.urlString;
     const [, namenodePid = 0, ...datanodePids] = readFileSync(join(directory, 'pids'), 'utf8')
       .trim()
       .split('\n')

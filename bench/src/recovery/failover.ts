@@ -11,7 +11,7 @@ import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
 import { readClusterDescription, sleep, startRfsQuorum } from '../peers/index.js';
-import { markdownTable } from '../report/index.js';
+import { formatRounds, markdownTable } from '../report/index.js';
 
 /**
  * How long after kill -9 of the leader are changes served again? The client of rfs makes one directory after another at the
@@ -19,7 +19,7 @@ import { markdownTable } from '../report/index.js';
  */
 const { values } = parseArgs({
   options: {
-    runs: { type: 'string', default: '20' },
+    rounds: { type: 'string', default: '20' },
     /** Stops the leader's process instead of killing it. Its connections stay open, as after the loss of a machine. */
     hang: { type: 'boolean', default: false },
   },
@@ -34,20 +34,16 @@ const group = await startRfsQuorum(directory, true);
 try {
   const rpcs = [group.active, ...group.others].map(({ rpc }) => rpc);
   const takenMs: number[] = [];
-  for (let run = 0; run < Number(values.runs); run++) {
-    const leader = await everybodyThere(rpcs);
+  for (let run = 0; run < Number(values.rounds); run++) {
+    const leader = await awaitAllMembers(rpcs);
     takenMs.push(await killAndWrite(rpcs, leader, run));
     process.stderr.write(`${(takenMs.at(-1) as number).toFixed(0)} ms\n`);
   }
-  takenMs.sort((a, b) => a - b);
-  const ms = (index: number): string => (takenMs[index] as number).toFixed(0);
+  const row = `from ${values.hang ? 'SIGSTOP' : 'SIGKILL'} of the leader to the first change, ms`;
   process.stdout.write(
     markdownTable([
-      [`${values.hang ? 'kill -STOP' : 'kill -9'} of the leader to the first change served, ms`, 'value'],
-      ['runs', String(takenMs.length)],
-      ['lowest', ms(0)],
-      ['median', ms(takenMs.length >> 1)],
-      ['highest', ms(takenMs.length - 1)],
+      [`${takenMs.length} rounds`, 'rfs'],
+      [row, formatRounds(takenMs)],
     ]),
   );
 } finally {
@@ -78,12 +74,12 @@ async function killAndWrite(rpcs: readonly string[], leader: string, run: number
 
 function signal(rpc: string, name: NodeJS.Signals): void {
   const { pid } = readClusterDescription(directory).namenodes.find((namenode) => namenode.rpc === rpc) ?? {};
-  if (pid === undefined) throw new Error(`nobody is at ${rpc}`);
+  if (pid === undefined) throw new Error(`no namenode has the address ${rpc}`);
   process.kill(pid, name);
 }
 
 /** Waits until all namenodes answer and one is the leader. Returns the leader's address. */
-async function everybodyThere(rpcs: readonly string[]): Promise<string> {
+async function awaitAllMembers(rpcs: readonly string[]): Promise<string> {
   const deadlineMs = performance.now() + TIMEOUT_MS;
   for (;;) {
     const states = await Promise.all(rpcs.map(stateOf));

@@ -44,7 +44,7 @@ const choice = {
 };
 const rows = await withScratchDirectory('mirror', (scratch) =>
   withAllSystemsRunning(choice, async (peers) => {
-    const measured = [[`${values.files} changed files`, 'DistCp -diff, s', 'rfs mirror, s', 'DistCp / mirror']];
+    const measured = [[`${values.files} changed files`, 'DistCp -diff, s', 'rfs mirror, s', 'speedup']];
     for (const names of directions) {
       const [from, to] = names.map((name) => peers.find((peer) => peer.name === name)!);
       const [distCp, mirror] = await measure(from!, to!, scratch);

@@ -82,11 +82,11 @@ export class RestartableDaemon {
   /** Throws if a sample of the image's `files` shows one without all its locations. */
   async checkLocations(files: number): Promise<void> {
     const sample = Array.from({ length: SAMPLES }, (_, at) => generatedFilePath(Math.floor((at * files) / SAMPLES)));
-    await this.ask(sample.map(getBlockLocationsCall), expectLocationsReply(REPLICAS));
+    await this.callAndCheck(sample.map(getBlockLocationsCall), expectLocationsReply(REPLICAS));
   }
 
   /** Resolves to true, or rejects. */
-  protected async ask(calls: readonly RpcCall[], check: ReplyCheck): Promise<true> {
+  protected async callAndCheck(calls: readonly RpcCall[], check: ReplyCheck): Promise<true> {
     const connection = await LoadConnection.open(this.rpc, protocols.client, CURRENT_OS_USER);
     try {
       const encoded = connection.encode(calls.length, (at) => calls[at] as RpcCall);

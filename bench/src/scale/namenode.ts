@@ -78,13 +78,13 @@ export class MeasuredNamenode extends RestartableDaemon {
 
   untilItAnswers(): Promise<void> {
     return this.until(
-      () => this.ask([getFileInfoCall(generatedFilePath(this.files - 1))], expectFileStatusReply),
+      () => this.callAndCheck([getFileInfoCall(generatedFilePath(this.files - 1))], expectFileStatusReply),
       RETRY_MS,
     );
   }
 
   untilItChanges(pollMs?: number): Promise<void> {
-    return this.until(() => this.ask([mkdirsCall(`/changed/${Date.now()}`)], expectTrueReply), pollMs);
+    return this.until(() => this.callAndCheck([mkdirsCall(`/changed/${Date.now()}`)], expectTrueReply), pollMs);
   }
 
   connectDatanodes(): void {
@@ -108,10 +108,10 @@ export class MeasuredNamenode extends RestartableDaemon {
    */
   async fsck(meter: PhaseMeter, endMs: number): Promise<void> {
     await meter.phase('fsck', async () => {
-      const [answer] = await once(get(`http://${this.http}/fsck?ugi=${CURRENT_OS_USER}&path=%2F`), 'response');
+      const [response] = await once(get(`http://${this.http}/fsck?ugi=${CURRENT_OS_USER}&path=%2F`), 'response');
       const lastMs = Math.max(endMs, Date.now() + MIN_FSCK_MS);
       let [end, dots] = ['', 0];
-      for await (const text of (answer as IncomingMessage).setEncoding('utf8')) {
+      for await (const text of (response as IncomingMessage).setEncoding('utf8')) {
         end = (end + text).slice(-4000);
         dots += text.split('.').length - 1;
         meter.facts['files that fsck has checked'] = Math.min(this.files, dots * FILES_PER_DOT);

@@ -4,7 +4,7 @@ import { startFakeDatanodes } from '../../fake-datanodes/index.js';
 import { RpcLoadGenerator } from '../../load/index.js';
 import { createBenchDirectory } from '../../operations/index.js';
 import { cpuMs, sleep } from '../../peers/index.js';
-import { formatMedianWithRange, markdownTable, median } from '../../report/index.js';
+import { Comparison, markdownTable, median } from '../../report/index.js';
 import { type BenchmarkClient, hadoopClient, pipelinedClient, type TargetNamenode } from './clients.js';
 import { BENCH_USER, prepareTrees, type RepeatableOperation } from './operations.js';
 
@@ -115,29 +115,26 @@ async function measure(
 
 function tablesOf(subjects: readonly Subject[], results: readonly Result[]): string {
   const names = subjects.map(({ name }) => name);
-  const header = (title: string): string[] => [title, ...names, `${names.at(-1)} / ${names[0]}`];
-  const rowsOf = (key: keyof Round, suffix = ''): string[][] =>
-    results.map(([title, rounds]) => {
-      const figures = rounds.map((all) => all.map((round) => round[key]));
-      return [
-        title + suffix,
-        ...figures.map(formatMedianWithRange),
-        (median(figures.at(-1)!) / median(figures[0]!)).toFixed(2),
-      ];
-    });
+  const [rates, costs] = [new Comparison('ops/s', names), new Comparison('CPU time per operation, µs', names)];
+  const record = (table: Comparison, key: keyof Round, suffix = ''): void => {
+    for (const [title, rounds] of results) {
+      for (const [at, name] of names.entries())
+        table.record(
+          title + suffix,
+          name,
+          rounds[at]!.map((round) => round[key]),
+        );
+    }
+  };
   const isGroup = subjects.some(({ otherPids }) => otherPids.length > 0);
-  const costs = isGroup
-    ? [...rowsOf('namenodeUs', ': active namenode'), ...rowsOf('othersUs', ': other members')]
-    : rowsOf('namenodeUs');
+  record(rates, 'perSecond');
+  record(costs, 'namenodeUs', isGroup ? ': active namenode' : '');
+  if (isGroup) record(costs, 'othersUs', ': other members');
   const latencies = results.map(([title, rounds]) => [
     title,
     ...rounds.map((all) =>
       (['p50Ms', 'p99Ms'] as const).map((key) => median(all.map((round) => round[key])).toFixed(2)).join('; '),
     ),
   ]);
-  return (
-    markdownTable([header('ops/s: median (range)'), ...rowsOf('perSecond')]) +
-    markdownTable([header('CPU time per operation, µs'), ...costs]) +
-    markdownTable([['latency, ms: p50; p99', ...names], ...latencies])
-  );
+  return rates.toMarkdown() + costs.toMarkdown() + markdownTable([['latency, ms: p50; p99', ...names], ...latencies]);
 }

@@ -17,7 +17,7 @@ const COLOURS = ['#0072b2', '#d55e00', '#009e73'];
  * An SVG with the panels below each other. Each y axis starts at zero.
  * @param marks steps at which a dashed line crosses all panels
  */
-export function renderSvgChart(panels: readonly Panel[], xUnit: string, marks: readonly number[]): string {
+export function renderLineChart(panels: readonly Panel[], xUnit: string, marks: readonly number[]): string {
   const steps = panels[0]!.lines[0]!.values.length;
   const x = (step: number): number => Math.round(LEFT + ((RIGHT - LEFT) * step) / steps);
   const bottom = panels.length * PANEL_HEIGHT;
