@@ -8,6 +8,7 @@ import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
 import type { IntegrityHistoryStore } from '../consensus/integrity/index.js';
 import {
   type ConflictingGroupMonitor,
+  createActiveLeaderProbe,
   HaTransitions,
   type MemberRpcContext,
   PeerLinks,
@@ -114,6 +115,7 @@ export async function openRaftMember(
       addressOf: (id) => links.addressOf(id),
       knownVersion: versions.known,
     }),
+    probeActive: createActiveLeaderProbe(callerFor('transfer')),
     raft: {
       observer: base.observer,
       alone: base.bootstraps,

@@ -9,7 +9,12 @@ import {
   IntegrityMonitor,
   type IntegrityMonitoredState,
 } from '../consensus/integrity/index.js';
-import { JournalNodeStateTransfer, MembershipManager, type RaftSnapshotClient } from '../consensus/peers/index.js';
+import {
+  type ActiveLeaderProbe,
+  JournalNodeStateTransfer,
+  MembershipManager,
+  type RaftSnapshotClient,
+} from '../consensus/peers/index.js';
 import {
   type Defer,
   JournalNodeApplier,
@@ -62,6 +67,7 @@ export interface MemberDeps {
   readonly state: MemberState | undefined;
   readonly peers: NonNullable<ReplicatorOptions['peers']> & { broadcast(report: IntegrityReportProto): void };
   readonly snapshots: RaftSnapshotTransport & Pick<RaftSnapshotClient, 'journalStart'>;
+  readonly probeActive: ActiveLeaderProbe;
   readonly raft: Pick<ReplicatorOptions, 'observer' | 'limits' | 'alone' | 'identity' | 'context'>;
   readonly versions: MemberLogVersions;
   /** See `SuperuserDiskReserve.isLow`. */
@@ -166,7 +172,16 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
       isTrusted: () => integrity.isTrusted,
       onDamage: (damage) => state?.store.report(damage),
     });
-  const membershipManager = new MembershipManager(replicator, group, clusterId, versions, clock, log, isJournalNode);
+  const membershipManager = new MembershipManager(
+    replicator,
+    group,
+    clusterId,
+    versions,
+    clock,
+    log,
+    isJournalNode,
+    deps.probeActive,
+  );
   const close = (done: () => void): void => {
     scans.save();
     integrity.close();

@@ -3,12 +3,11 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import { RpcClient } from '@rfs/protocol/rpc';
 import { peerAddress, type RaftGroupView } from '../replicator/index.js';
-import type { MembershipManager } from './membership-manager.js';
+import { LEADERSHIP_TRANSFER_MS, type MembershipManager } from './membership-manager.js';
 import { type MemberRpcContext, raftGroupProtocol } from './protocol.js';
-import { waitForRaftGroupCondition } from './wait-for-group.js';
 
 const CONNECT_MS = 1000;
-const CALL_MS = 5000;
+const CALL_MS = LEADERSHIP_TRANSFER_MS + 2000;
 
 type Done = (refusal: Failure | undefined) => void;
 
@@ -71,26 +70,8 @@ export class HaTransitions {
       }
       client.call(raftGroupProtocol, 'transfer', { member }, (response) => {
         client.close();
-        if (isFailure(response)) done(failure('ServiceFailedException', response.message));
-        else this.awaitLead(done);
+        done(isFailure(response) ? failure('ServiceFailedException', response.message) : undefined);
       });
     });
-  }
-
-  /** Waits until this newly elected member serves requests, which requires applying the first entry of its term. */
-  private awaitLead(done: Done): void {
-    if (this.group.leading) {
-      done(undefined);
-      return;
-    }
-    const leads = (): boolean => this.group.leading;
-    waitForRaftGroupCondition(
-      this.group,
-      this.caller.clock,
-      CALL_MS,
-      leads,
-      'This namenode was not elected in time',
-      done,
-    );
   }
 }

@@ -1,7 +1,9 @@
 import { requireAddress } from '@rfs/base/address';
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { callAsync, RpcClient } from '@rfs/protocol/rpc';
 import type { DescribeGroupResponseProto, GroupClaimProto } from '../../generated/raft.js';
+import { peerAddress } from '../replicator/index.js';
+import type { ActiveLeaderProbe } from './membership-manager.js';
 import { MEMBER_CONNECTION_TIMEOUTS, type MemberRpcContext, peerProtocol, raftGroupProtocol } from './protocol.js';
 
 /** Also limits the handshake, because callers wait for all members, and one of them may be frozen. */
@@ -18,12 +20,17 @@ export function describeAllMembers(
   caller: MemberRpcContext,
   addresses: readonly string[],
 ): Promise<MemberDescribeResult[]> {
-  return Promise.all(
-    addresses.map(async (address) => ({
-      address,
-      response: await callMember(caller, address, (client) => callAsync(client, raftGroupProtocol, 'describe', {})),
-    })),
-  );
+  return Promise.all(addresses.map(async (address) => ({ address, response: await describeMember(caller, address) })));
+}
+
+/** A probe that sends `describe` requests. */
+export function createActiveLeaderProbe(caller: MemberRpcContext): ActiveLeaderProbe {
+  return (member, done) =>
+    void describeMember(caller, peerAddress(member)).then((response) => done(!isFailure(response) && response.leading));
+}
+
+function describeMember(caller: MemberRpcContext, address: string): Promise<DescribeGroupResponseProto | Failure> {
+  return callMember(caller, address, (client) => callAsync(client, raftGroupProtocol, 'describe', {}));
 }
 
 /** Sends this member's claim to a member address, and returns the claim of the node there. */

@@ -5,7 +5,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { SimulatedRaftGroup, testRaftMember } from '../replicator/group.fixture.js';
 import { RaftGroupView } from '../replicator/index.js';
-import { type AdmittedMember, MembershipManager } from './membership-manager.js';
+import { type AdmittedMember, LEADERSHIP_TRANSFER_MS, MembershipManager } from './membership-manager.js';
 
 const VOTERS = [1, 2, 3];
 /** The version of the log's rules that is valid, and that nodes know. */
@@ -17,6 +17,8 @@ class ManagedGroup {
   readonly group: SimulatedRaftGroup;
   readonly membershipManager: MembershipManager;
   readonly view: RaftGroupView;
+  /** While true, a new leader responds that it is not active yet. */
+  isSuccessorApplying = false;
 
   constructor(voters: readonly number[] = VOTERS, isJournalNode = false) {
     this.group = new SimulatedRaftGroup(voters);
@@ -31,6 +33,7 @@ class ManagedGroup {
       bench.clock,
       silentLogger,
       isJournalNode,
+      ({ id }, done) => done(this.group.leader?.replicator.self === id && !this.isSuccessorApplying),
     );
   }
 
@@ -172,6 +175,21 @@ test('leadership goes to the chosen member, and the leader itself cannot be remo
   managed.group.run(1000);
   assert.deepEqual(responses.slice(1), [undefined]);
   assert.equal(managed.group.leader!.replicator.self, target);
+});
+
+test('a transfer ends only when the elected member is active, or fails at its time limit', () => {
+  for (const becomesActive of [true, false]) {
+    const managed = new ManagedGroup();
+    const target = managed.followerIds[0]!;
+    const responses: (string | undefined)[] = [];
+    managed.isSuccessorApplying = true;
+    managed.membershipManager.transfer(String(target), (refusal) => responses.push(refusal?.code));
+    managed.group.run(1000);
+    assert.deepEqual([managed.view.leader?.id, responses], [target, []]);
+    managed.isSuccessorApplying = !becomesActive;
+    managed.group.run(LEADERSHIP_TRANSFER_MS);
+    assert.deepEqual(responses, [becomesActive ? undefined : 'ServiceFailedException']);
+  }
 });
 
 test('a command that would leave nobody able to lead is refused, with the reason and the next step', () => {

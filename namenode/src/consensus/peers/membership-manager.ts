@@ -16,7 +16,6 @@ import {
   type RaftReplicator,
 } from '../replicator/index.js';
 import { checkLeadershipTransfer, checkNewVoterQuorum } from './quorum-guard.js';
-import { waitForRaftGroupCondition } from './wait-for-group.js';
 
 /**
  * Interval between the leader's checks for learners to promote and for the need to transfer leadership. After each
@@ -29,8 +28,12 @@ const CHECK_MS = 100;
 const IDLE_CHECK_MS = 400;
 /** A learner that is missing at most this many entries becomes a voter. */
 const CAUGHT_UP_ENTRIES = 1000;
-/** The timeout for callers of a leadership transfer. Raft itself aborts a transfer after an election timeout. */
-const TRANSFER_MS = 3000;
+/** The time for the target of a transfer to become active. Raft itself aborts a transfer after an election timeout. */
+export const LEADERSHIP_TRANSFER_MS = 8000;
+const TRANSFER_CHECKS = { firstMs: 5, maxMs: 100 };
+
+/** Asks another member whether it leads and serves requests. The result is false if it does not respond. */
+export type ActiveLeaderProbe = (member: RaftMemberInfo, done: (isActive: boolean) => void) => void;
 
 type Done = (refusal: Failure | undefined) => void;
 
@@ -53,6 +56,7 @@ export class MembershipManager {
   private readonly clock: Clock;
   private readonly log: Logger;
   private readonly isJournalNode: boolean;
+  private readonly probeActive: ActiveLeaderProbe;
   private readonly checks: PeriodicTask;
   private pauseMs = FIRST_CHECK_MS;
   /** The checks since the last change in the group. */
@@ -72,6 +76,7 @@ export class MembershipManager {
     clock: Clock,
     log: Logger,
     isJournalNode: boolean,
+    probeActive: ActiveLeaderProbe,
   ) {
     this.replicator = replicator;
     this.group = group;
@@ -80,6 +85,7 @@ export class MembershipManager {
     this.clock = clock;
     this.log = log;
     this.isJournalNode = isJournalNode;
+    this.probeActive = probeActive;
     this.checks = new PeriodicTask(
       clock,
       () => this.pauseMs,
@@ -186,7 +192,7 @@ export class MembershipManager {
 
   /**
    * Transfers leadership to a member, by default to the namenode with the most log entries. Calls `done` once the
-   * target is the leader.
+   * target is active.
    */
   transfer(nameOrId: string, done: Done): void {
     const target = nameOrId === '' ? this.successor() : this.find(nameOrId);
@@ -207,15 +213,22 @@ export class MembershipManager {
       done(failure('ServiceFailedException', `${target.name} has no vote yet`));
       return;
     }
-    const leads = (): boolean => this.group.leader?.id === target.id;
-    waitForRaftGroupCondition(
-      this.group,
-      this.clock,
-      TRANSFER_MS,
-      leads,
-      `${target.name} did not take over in time`,
-      done,
-    );
+    this.awaitActive(target, done);
+  }
+
+  /** An elected member is active once it has applied the first entry of its term, which Raft's messages do not show. */
+  private awaitActive(target: RaftMemberInfo, done: Done): void {
+    const deadlineMs = this.clock.monotonicMs() + LEADERSHIP_TRANSFER_MS;
+    let checkCount = 0;
+    const checked = (isActive: boolean): void => {
+      if (isActive) done(undefined);
+      else if (this.clock.monotonicMs() >= deadlineMs)
+        done(failure('ServiceFailedException', `${target.name} did not take over in time`));
+      else this.clock.setTimer(backoffDelayMs(TRANSFER_CHECKS, ++checkCount), check);
+    };
+    const check = (): void =>
+      this.group.leader?.id === target.id ? this.probeActive(target, checked) : checked(false);
+    check();
   }
 
   /** The voting namenode, other than this one, with the highest match index. */

@@ -147,7 +147,7 @@ export const HAADMIN_SUBCOMMANDS: Readonly<Record<string, HaAdminSubcommand>> = 
     arity: [0, 1],
     run: async ([member = ''], admin, terminal) => {
       await admin.order('transfer', member);
-      const { members, leader } = await admin.waitForActiveLeader();
+      const { members, leader } = await admin.describe();
       const name = members.find((each) => each.member.id === leader)?.member.name ?? member;
       terminal.out(`${name} leads\n`);
       return 0;

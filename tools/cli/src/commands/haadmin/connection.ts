@@ -96,20 +96,6 @@ export class RaftGroupAdminClient {
     return found;
   }
 
-  /**
-   * The group as its leader sees it, once that leader is active. A newly elected member remains a standby until it has
-   * applied the first entry of its term. Throws FailureError.
-   */
-  async waitForActiveLeader(): Promise<RaftGroupDescription> {
-    const deadlineMs = systemClock.monotonicMs() + TIMEOUT_MS;
-    while (systemClock.monotonicMs() < deadlineMs) {
-      const group = await this.describe();
-      if (group.leading) return group;
-      await pause(systemClock, PAUSE_MS);
-    }
-    throw new FailureError(failure('ServiceFailedException', 'No namenode is active yet. See rfs haadmin -status'));
-  }
-
   /** Sends a command to the leader, whichever member that is. Throws FailureError. */
   async order(method: 'transfer' | 'remove', member: string): Promise<void> {
     const deadlineMs = systemClock.monotonicMs() + TIMEOUT_MS;

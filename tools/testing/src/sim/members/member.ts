@@ -305,6 +305,9 @@ export class SimMemberMachine implements SimMember {
         broadcast: (report) => this.broadcast(report),
       },
       snapshots: new SimSnapshotTransport(world, this, process),
+      probeActive: () => {
+        throw new InvariantViolation('exception', 'nobody waits for a leadership transfer');
+      },
       raft: {
         observer: { journalWrote: () => {}, appliedBatch: () => {}, proposalRefused: () => {} },
         alone: false,
