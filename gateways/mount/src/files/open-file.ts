@@ -98,7 +98,7 @@ export class OpenFile {
         handle.canMap = !this.isGrowing && (await writer.canSpool(client, lengthBytes));
         if (handle.canMap) await inode.checkWrite(client, { isStaged: true, lengthBytes });
       }
-      if (truncates) await this.change(handle, false, () => writer.resize(handle, 0));
+      if (truncates) await this.change(handle, false, () => writer.beginRewrite(handle));
       handle.foreignChanges = writer.stored.foreignChanges;
       this.knownMs = inode.status.modifiedMs;
     });

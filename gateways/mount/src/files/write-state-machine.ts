@@ -109,6 +109,18 @@ export class WriteStateMachine {
       }
       await this.beginReplacing(handle, lengthBytes);
     }
+    await this.shortenCopy(handle, lengthBytes);
+  }
+
+  /** O_TRUNC. The writes that follow replace the content in one step, even if the file was empty. */
+  async beginRewrite(handle: OpenFileHandle): Promise<void> {
+    const isEmpty = this.state.name === 'stored' && this.lengthBytes === 0;
+    if (!(isEmpty && (await this.canSpool(handle.client, 0)))) return this.resize(handle, 0);
+    await this.beginReplacing(handle, 0);
+    await this.shortenCopy(handle, 0);
+  }
+
+  private async shortenCopy(handle: OpenFileHandle, lengthBytes: number): Promise<void> {
     const { state } = this;
     if (state.name !== 'replacing') return this.spooled.resize(lengthBytes);
     await state.replacement.prepare(lengthBytes, lengthBytes);

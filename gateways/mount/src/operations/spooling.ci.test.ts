@@ -121,6 +121,17 @@ test('a rewrite leaves the old content while a shell or a child process closes a
   assert.equal(await stored('/rewritten/f'), '');
 });
 
+test('the rewrite of an empty file is atomic', async () => {
+  const { open } = await mount('/empty');
+  await put('/empty/f', '');
+  await (await open('f', O_WRONLY | O_TRUNC)).close();
+  const writer = await open('f', O_WRONLY | O_TRUNC);
+  await writer.write(0, 'new');
+  assert.equal(await stored('/empty/f'), '');
+  await writer.close();
+  assert.deepEqual([await stored('/empty/f'), await namesIn('/empty')], ['new', ['f']]);
+});
+
 test('a large sequential rewrite moves from the local spool to the cluster, and is still published atomically', async () => {
   const { open } = await mount('/large', { capacityBytes: 4, maxFileBytes: 4 });
   await put('/large/f', 'the old content');
