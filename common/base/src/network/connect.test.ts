@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer } from 'node:net';
+import net, { createServer } from 'node:net';
 import { test } from 'node:test';
 import { loadTcpSystemCalls, VirtualClock } from '../system/index.js';
 import { connectTcp, connectTls } from './connect.js';
@@ -41,6 +41,27 @@ test('all addresses of a name are tried, and a failure names each of them', asyn
     message: /127\.0\.0\.2.*127\.0\.0\.1/,
   });
   await assert.rejects(once(connectTcp({ host: 'two', port, localAddress: '::1' }), 'connect'), /same family/);
+});
+
+test('after an address was abandoned in vain, each address gets the whole time limit while that helps', async (t) => {
+  await dnsCache.resolve('localhost');
+  const clock = new VirtualClock();
+  let attemptMs = 0;
+  t.mock.method(net, 'connect', (options: net.TcpNetConnectOpts) => {
+    attemptMs = options.autoSelectFamilyAttemptTimeout!;
+    return new net.Socket();
+  });
+  /** Connects to a name whose first address has this round trip, and whose last address refuses. */
+  const connects = (roundTripMs: number): boolean => {
+    const socket = connectTcp({ host: 'localhost', port: 1, clock, timeoutMs: 9000 });
+    clock.advance(Math.min(roundTripMs, attemptMs));
+    socket.emit(roundTripMs < attemptMs ? 'connect' : 'connectionAttemptTimeout');
+    socket.emit('close');
+    return roundTripMs < attemptMs;
+  };
+  assert.deepEqual([1500, 1500, 8000].map(connects), [false, true, true]);
+  assert.deepEqual([[10, 1500].map(connects), attemptMs], [[true, false], 1000]);
+  assert.deepEqual([[60_000, 10].map(connects), attemptMs], [[false, true], 1000]);
 });
 
 test('a TLS handshake with its own time limit outlasts the connect timeout', async (t) => {

@@ -26,7 +26,7 @@ export interface ConnectOptions extends Address {
 const CONNECT_TIMEOUT_MS = 20_000;
 /**
  * The time for each address but the last. Node.js abandons an attempt when it starts the next one, so the 250 ms of
- * RFC 8305 would fail on links with a longer round trip.
+ * RFC 8305 would fail on links with a longer round trip. See also {@link trackSlowness}.
  */
 const ATTEMPT_MS = 1000;
 
@@ -67,6 +67,8 @@ function open<Socket extends net.Socket>(
   connect: (options: net.TcpNetConnectOpts) => Socket,
 ): Socket {
   const { host } = options;
+  const isSlow = dnsCache.isSlow(host);
+  const attemptMs = isSlow ? Math.max(ATTEMPT_MS, Math.ceil(timeoutMs)) : ATTEMPT_MS;
   let timer: Timer | undefined;
   const startTimer = (limitMs: number): void => {
     timer?.cancel();
@@ -76,7 +78,7 @@ function open<Socket extends net.Socket>(
     candidates(host, localAddress, avoidsIpv6).then(
       (found) => {
         if (socket.destroyed) return;
-        startTimer(timeoutMs + (found.length - 1) * ATTEMPT_MS);
+        startTimer(timeoutMs + (found.length - 1) * attemptMs);
         if (all) done(null, found);
         else done(null, found[0]!.address, found[0]!.family);
       },
@@ -88,9 +90,10 @@ function open<Socket extends net.Socket>(
     ...(localAddress !== undefined && { localAddress }),
     lookup,
     autoSelectFamily: true,
-    autoSelectFamilyAttemptTimeout: ATTEMPT_MS,
+    autoSelectFamilyAttemptTimeout: attemptMs,
   });
   if (net.isIP(host) !== 0) startTimer(timeoutMs);
+  else trackSlowness(socket, host, isSlow, clock);
   socket.once('connect', () => {
     dnsCache.prefer(host, stripIpv4MappedPrefix(socket.remoteAddress));
     destroyOnDeadPeer(socket.setNoDelay(true));
@@ -98,6 +101,21 @@ function open<Socket extends net.Socket>(
   });
   socket.once(readyEvent, () => timer?.cancel()).once('close', () => timer?.cancel());
   return socket.once('error', describeAttempts);
+}
+
+/**
+ * An abandoned address may only be slow. Unless another one accepts the connection, the next connections therefore give
+ * each address the whole time limit, until one of them is quick or fails.
+ */
+function trackSlowness(socket: net.Socket, host: string, isSlow: boolean, clock: Clock): void {
+  const beganMs = clock.monotonicMs();
+  const failed = (): void => dnsCache.setSlow(host, false);
+  if (isSlow) socket.once('close', failed);
+  else socket.once('connectionAttemptTimeout', () => dnsCache.setSlow(host, true));
+  socket.once('connect', () => {
+    socket.off('close', failed);
+    dnsCache.setSlow(host, isSlow && clock.monotonicMs() - beganMs >= ATTEMPT_MS);
+  });
 }
 
 async function candidates(host: string, localAddress: string | undefined, avoidsIpv6 = false) {

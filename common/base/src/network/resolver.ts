@@ -17,6 +17,7 @@ interface Entry {
   /** The last successful result. */
   addresses?: Addresses;
   expiresMs: number;
+  isSlow?: boolean;
   /** Set while a query runs. It settles with the response that callers get meanwhile. */
   pending?: Promise<Addresses> | undefined;
 }
@@ -44,6 +45,17 @@ export class DnsCache {
   prefer(host: string, address: string | undefined): void {
     const entry = this.entries.get(host);
     if (entry?.addresses !== undefined) entry.addresses = withFirst(entry.addresses, address);
+  }
+
+  /** Whether the next connection should wait long for each address of a name. */
+  isSlow(host: string): boolean {
+    return this.entries.get(host)?.isSlow === true;
+  }
+
+  /** Sets `isSlow` for a name that was resolved. */
+  setSlow(host: string, isSlow: boolean): void {
+    const entry = this.entries.get(host);
+    if (entry !== undefined) entry.isSlow = isSlow;
   }
 
   private add(host: string): Entry {
