@@ -295,3 +295,21 @@ test('the verification of a saved replica map does not wait for the share of bac
   await verify(node);
   await node.end();
 });
+
+test('a stop does not wait until a verification has measured the whole trash', async (t) => {
+  const node = await ScannerFixture.open(1);
+  await node.add([1]);
+  for (const batch of [1, 2, 3])
+    fs.mkdirSync(`${node.store.volumes[0]!.directories.trash}/${batch}`, { recursive: true });
+  await node.fixture.stop();
+  await node.fixture.resume();
+  let stopping: Promise<void> | undefined;
+  const measure = t.mock.method(node.store.volumes[0]!.trash, 'measure', async () => {
+    stopping ??= node.scanners.stop();
+  });
+  node.scan({ periodMs: -1 }).start();
+  await node.until(() => stopping !== undefined);
+  await stopping;
+  assert.equal(measure.mock.callCount(), 1);
+  await node.end();
+});

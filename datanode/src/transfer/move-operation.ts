@@ -174,7 +174,7 @@ async function receiveFrom(service: DataTransferDeps, block: Block, request: OpR
           client: BACKGROUND_IO_CLIENT,
           take: (bytes, resume) => {
             const delayMs = balancing.take(bytes);
-            if (delayMs > 0) service.clock.setTimer(delayMs, resume);
+            if (delayMs > 0) balancing.resumeAfter(delayMs, resume);
             return delayMs === 0;
           },
         },

@@ -1,7 +1,9 @@
-import type { Clock } from './clock.js';
+import type { Clock, Timer } from './clock.js';
 
 /** Unused bandwidth can be used later, but only within this time. */
 const BURST_MS = 500;
+/** How often a long wait checks whether the rate has changed, which another thread may do. */
+const RATE_CHECK_MS = 1000;
 /** The cells of the state: bytes per second, and the time at which everything taken so far would be sent at this rate. */
 const [RATE, BUSY_UNTIL_MS] = [0, 1];
 
@@ -41,6 +43,20 @@ export class BandwidthThrottler {
     return Math.max(0, busyUntilMs - nowMs);
   }
 
+  /** Calls `resume` after a delay that `take` has returned, or earlier if the rate is raised. */
+  resumeAfter(delayMs: number, resume: () => void): Timer {
+    const { clock, bytesPerSecond } = this;
+    const endMs = clock.monotonicMs() + delayMs;
+    let timer: Timer;
+    const wait = (leftMs: number): void => {
+      timer =
+        leftMs > RATE_CHECK_MS ? clock.setTimer(RATE_CHECK_MS, check) : clock.setTimer(Math.max(0, leftMs), resume);
+    };
+    const check = (): void => (this.bytesPerSecond > bytesPerSecond ? resume() : wait(endMs - clock.monotonicMs()));
+    wait(delayMs);
+    return { cancel: () => timer.cancel() };
+  }
+
   /** Counts bytes and waits as long as the limit requires, or until `signal` is aborted. */
   wait(bytes: number, signal?: AbortSignal): Promise<void> {
     const delayMs = this.take(bytes);
@@ -51,7 +67,7 @@ export class BandwidthThrottler {
         signal?.removeEventListener('abort', end);
         resolve();
       };
-      const timer = this.clock.setTimer(delayMs, end);
+      const timer = this.resumeAfter(delayMs, end);
       signal?.addEventListener('abort', end);
     });
   }
