@@ -78,6 +78,21 @@ test('files that peers would refuse do not replace a working certificate', async
   assert.deepEqual([await issue('other', 9), undefined], [certificate.expiryMs, certificate.problem]);
 });
 
+test('a replaced certificate is loaded when its validity begins', async (t) => {
+  const [clock, issuerClock] = [new VirtualClock(), new VirtualClock()];
+  const { directory, issue } = setUp(t, issuerClock);
+  await issue('ours');
+  const certificate = clusterCertificate(directory, clock);
+  const old = certificate.context;
+  issuerClock.advance(3 * DAY_MS);
+  await issue('ours');
+  assert.equal(certificate.context, old);
+  assert.match(certificate.problem ?? '', /tls.crt is not valid before/);
+  clock.advance(2 * DAY_MS);
+  assert.notEqual(certificate.context, old);
+  assert.equal(certificate.problem, undefined);
+});
+
 test('HTTPS clients use a replaced trust store, unless it is damaged', async (t) => {
   const { directory, issue, trust } = setUp(t, systemClock);
   await issue('other');

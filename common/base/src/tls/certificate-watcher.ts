@@ -26,7 +26,7 @@ interface LoadedCertificate {
 
 /**
  * A certificate that follows its files, so that it can be renewed without a restart. It reads them at each use, unless
- * `start` polls them. While they are damaged, expired or from different CAs, the old certificate stays.
+ * `start` polls them. While they are damaged, expired, not valid yet or from different CAs, the old certificate stays.
  */
 export class CertificateWatcher {
   readonly files: TlsFiles;
@@ -149,7 +149,7 @@ export function clusterCertificate(directory: string, clock: Clock = systemClock
 
 /**
  * Like `clusterCertificate`, for a process that is about to present the certificate. A server rejects a bad certificate
- * without giving a reason, so only its owner can diagnose it. Throws StartRefused if it has expired at `nowMs` or was
+ * without giving a reason, so only its owner can diagnose it. Throws StartRefused if it is not valid at `nowMs` or was
  * not issued by the CA in ca.crt.
  */
 export function requireValidClusterCertificate(directory: string, nowMs: number): CertificateWatcher {

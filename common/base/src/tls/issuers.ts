@@ -30,7 +30,8 @@ export function findCertificateChainProblem(
   authorities: string | undefined,
   nowMs: number,
 ): string | undefined {
-  const { validTo } = new X509Certificate(chain);
+  const { validFrom, validTo } = new X509Certificate(chain);
+  if (Date.parse(validFrom) > nowMs) return `is not valid before ${validFrom}, by this machine's clock`;
   if (Date.parse(validTo) <= nowMs) return `expired on ${validTo}`;
   if (authorities === undefined) return undefined;
   const authority = findAuthority(chain, authorities);

@@ -12,6 +12,8 @@ export class ReplaceableFiles<T> {
   private readonly checkReplacement: ((value: T) => string | undefined) | undefined;
   /** What was last parsed, successfully or not. */
   private contents: readonly Buffer[];
+  /** The value of `contents` while `checkReplacement` refuses it. It may become acceptable with time. */
+  private candidate: T | undefined;
 
   /**
    * Reads the files. Throws the error of the file system or of `parse`.
@@ -47,12 +49,17 @@ export class ReplaceableFiles<T> {
   }
 
   private onRead(contents: readonly Buffer[]): void {
-    if (contents.every((bytes, i) => this.contents[i]?.equals(bytes))) return;
-    this.contents = contents;
     try {
-      const value = this.parse(contents);
-      this.problem = this.checkReplacement?.(value);
-      if (this.problem === undefined) this.value = value;
+      if (!contents.every((bytes, i) => this.contents[i]?.equals(bytes))) {
+        this.contents = contents;
+        this.candidate = undefined;
+        this.candidate = this.parse(contents);
+      }
+      if (this.candidate === undefined) return;
+      this.problem = this.checkReplacement?.(this.candidate);
+      if (this.problem !== undefined) return;
+      this.value = this.candidate;
+      this.candidate = undefined;
     } catch (error) {
       this.problem = (error as Error).message;
     }
