@@ -83,7 +83,14 @@ export class Services {
     this.calls = new CallPath({ machine, blocks, callers, audit, hostName, clients, admin, routing, federation });
     const service = this.calls.unqueued;
     this.tokens = new DelegationTokenAuthority(
-      { machine, signer: clients.signer, service, clock, registry: federation.rootTokens },
+      {
+        machine,
+        signer: clients.signer,
+        service,
+        clock,
+        registry: federation.rootTokens,
+        hasLeader: () => group.leader !== undefined,
+      },
       config.tokens,
     );
     this.adminStates = new RequestedDatanodeAdminStates(machine, blocks, deps.hosts, service);

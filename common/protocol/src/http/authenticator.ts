@@ -11,6 +11,7 @@ import {
   DELEGATION_TOKEN_KIND,
   isSamePassword,
   type TokenAuthority,
+  type TokenConsistency,
   type TokenRevocations,
   tokenFromUrlString,
   tokenUrlString,
@@ -112,10 +113,11 @@ export class HttpAuthenticator {
     request: IncomingMessage,
     response: ServerResponse,
     parameters = queryParametersOf(request.url ?? ''),
+    consistency: TokenConsistency = 'latest',
   ): Promise<HttpLogin | Failure> {
     const { ways, staticUser } = this.options;
     const clientAddress = this.addressOf(request);
-    const proven = ways && (await this.prove(ways, request, response, parameters));
+    const proven = ways && (await this.prove(ways, request, response, parameters, consistency));
     if (isFailure(proven)) {
       if (proven.code === 'AuthenticationException') challenge(response, ways as HttpAuthMethods);
       return proven;
@@ -172,9 +174,14 @@ export class HttpAuthenticator {
   }
 
   /** Checks a delegation token or a JWT. */
-  async verifyBearer(ways: HttpAuthMethods, request: IncomingMessage, text: string): Promise<Proven | Failure> {
+  async verifyBearer(
+    ways: HttpAuthMethods,
+    request: IncomingMessage,
+    text: string,
+    consistency?: TokenConsistency,
+  ): Promise<Proven | Failure> {
     // The alphabet of delegation tokens has no dot.
-    if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text));
+    if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text, consistency));
     const found = await (ways.oidc?.verify(text, (user, issuedMs) => isRevoked(ways, user, issuedMs)) ??
       authenticationFailure('rfs.oidc.issuer is not set, so no JWT is accepted'));
     return this.counted(
@@ -198,10 +205,11 @@ export class HttpAuthenticator {
     request: IncomingMessage,
     response: ServerResponse,
     parameters: QueryParameterLookup,
+    consistency: TokenConsistency,
   ): Promise<Proven | Failure> {
     const { headers } = request;
     const bearer = bearerTokenOf(headers, parameters);
-    if (bearer !== undefined) return this.verifyBearer(ways, request, bearer);
+    if (bearer !== undefined) return this.verifyBearer(ways, request, bearer, consistency);
     // A browser sends the remaining credentials automatically, even with cross-site requests.
     const isChange = !['GET', 'HEAD', 'OPTIONS'].includes(request.method ?? '');
     if (isChange && isFromBrowser(request) && headers[CSRF_HEADER] === undefined) return missingCsrfHeaderFailure();
@@ -213,7 +221,7 @@ export class HttpAuthenticator {
     if (session !== undefined) return session;
     const token = ways.cookies && cookieOf(headers, TOKEN_COOKIE);
     if (token === undefined) return authenticationFailure(adviceFor(ways));
-    const found = await this.verifyBearer(ways, request, token);
+    const found = await this.verifyBearer(ways, request, token, consistency);
     if (!isFailure(found) || found.code !== 'InvalidToken') return found;
     ways.cookies?.set(response, TOKEN_COOKIE, undefined);
     return authenticationFailure(found.message);
@@ -275,11 +283,15 @@ function named(parameters: QueryParameterLookup, otherwise: string, authMethod: 
   return { user: realUser ?? user, realUser: undefined, authMethod };
 }
 
-async function verifyToken(tokens: TokenAuthority | undefined, text: string): Promise<Proven | Failure> {
+async function verifyToken(
+  tokens: TokenAuthority | undefined,
+  text: string,
+  consistency?: TokenConsistency,
+): Promise<Proven | Failure> {
   if (tokens === undefined) return authenticationFailure('Only namenodes can check a delegation token');
   const token = tokenFromUrlString(text);
   if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; it may be truncated');
-  const valid = await new Promise<ValidToken | Failure>((done) => tokens.verify(token.identifier, done));
+  const valid = await new Promise<ValidToken | Failure>((done) => tokens.verify(token.identifier, done, consistency));
   if (isFailure(valid)) return valid;
   if (!isSamePassword(valid.password, token.password))
     return failure('InvalidToken', "token is invalid, password doesn't match");

@@ -52,6 +52,16 @@ test('a delegation token names the user, who can neither choose another nor get 
   assert.equal(failed.length, bad.length);
 });
 
+test('without a quorum, a token opens only the status and the metrics', async (t) => {
+  const { request, quorum } = await openSecureTestServer(t);
+  const token = createTestToken('ann');
+  quorum.isLost = true;
+  for (const headers of [bearer(token), { cookie: `rfs.token=${token}` }]) {
+    for (const path of [ME, '/jmx', '/metrics']) assert.equal((await request(path, headers)).body.user, 'ann');
+    assert.equal((await request('/auth/token', headers)).body.RemoteException.exception, 'RetriableException');
+  }
+});
+
 test('a JWT needs the signature of the provider, its issuer, our audience and an expiry', async (t) => {
   const { settings, good, sign } = await startFakeOidcProvider(t);
   const { request, failed } = await openSecureTestServer(t, settings);

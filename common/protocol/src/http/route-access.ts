@@ -2,11 +2,13 @@
  * Who may call a route.
  * - `anybody`: no authentication is required. The response reveals nothing about files, users or settings.
  * - `user`: any authenticated user. The handler checks permissions.
- * - `instrumentation`: any user, or only administrators (hadoop.security.instrumentation.requires.admin).
+ * - `status`: like `user`, for reading the state of the daemons. It stays available without a quorum, when a token can be
+ *   checked only against this namenode's own state.
+ * - `instrumentation`: like `status`, or only for administrators (hadoop.security.instrumentation.requires.admin).
  * - `metrics`: like `instrumentation`, unless rfs.http.metrics.anonymous is set.
  * - `handler`: the handler authenticates the caller itself, because it has its own error format.
  */
-export type RouteAccessLevel = 'anybody' | 'user' | 'instrumentation' | 'metrics' | 'handler';
+export type RouteAccessLevel = 'anybody' | 'user' | 'status' | 'instrumentation' | 'metrics' | 'handler';
 
 /** The routes with each kind of access, separated by white space. */
 export type RoutesByAccessLevel = Readonly<Partial<Record<RouteAccessLevel, string>>>;
@@ -14,10 +16,11 @@ export type RoutesByAccessLevel = Readonly<Partial<Record<RouteAccessLevel, stri
 const CORE_ROUTES: RoutesByAccessLevel = {
   anybody: `/health /isActive /flight /openapi.json
     /auth/methods /auth/session /auth/oidc/start /auth/oidc/callback`,
-  user: `/ /plain /topology /fsck /events /auth/token
-    /api/v1/me /api/v1/overview /api/v1/datanodes /api/v1/busiest /api/v1/access /api/v1/ok-to-stop
+  user: `/topology /fsck /events /auth/token
+    /api/v1/datanodes /api/v1/busiest /api/v1/access /api/v1/ok-to-stop
     /api/v1/safemode /api/v1/refresh /api/v1/leader /api/v1/members /api/v1/members/new
     /api/v1/federation /api/v1/federation/owners /api/v1/federation/moves /api/v1/federation/cancel /api/v1/federation/follow`,
+  status: '/ /plain /api/v1/me /api/v1/overview',
   instrumentation: '/jmx /conf',
   metrics: '/metrics',
   handler: '/webhdfs/v1 /webhdfs/v1/* /kms/v1/*',

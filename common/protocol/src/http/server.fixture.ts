@@ -41,13 +41,15 @@ export async function openSecureTestServer(t: TestContext, more: Record<string, 
   };
   const config = loadConfig(namenodeOptions, { properties, system: { 'user.name': 'hdfs' } });
   const cancelled = new Set<string>();
+  const quorum = { isLost: false };
   const revokedAtMs = new Map<string, number>();
   const tokens: TokenAuthority = {
     hasEnded: (identifier) => cancelled.has(Buffer.from(identifier).toString()),
     isRevoked: (user, sinceMs, done) => done(sinceMs <= (revokedAtMs.get(user) ?? 0)),
-    verify: (identifier, done) => {
+    verify: (identifier, done, consistency) => {
       const user = Buffer.from(identifier).toString();
       if (cancelled.has(user)) done(failure('InvalidToken', 'it was cancelled'));
+      else if (quorum.isLost && consistency !== 'available') done(failure('RetriableException', 'there is no leader'));
       else done({ owner: { user, realUser: undefined }, password: PASSWORD });
     },
     issueStateless: ({ user }) => ({ identifier: Buffer.from(user), password: PASSWORD, kind: 'new', service: '' }),
@@ -91,7 +93,7 @@ export async function openSecureTestServer(t: TestContext, more: Record<string, 
       body: text && JSON.parse(text),
     } as TestHttpResponse;
   };
-  return { request: query, clock, failed, cancelled, revokedAtMs, port: server.port };
+  return { request: query, clock, failed, cancelled, quorum, revokedAtMs, port: server.port };
 }
 
 /** A provider that only publishes its key. `sign` makes a good token for ann, with other claims if they are given. */

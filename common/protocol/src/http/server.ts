@@ -165,11 +165,20 @@ async function admit(
   request: FastifyRequest,
   reply: FastifyReply,
 ): Promise<Failure | undefined> {
-  const login = await authenticator.login(request.raw, reply.raw);
+  const login = await authenticator.login(
+    request.raw,
+    reply.raw,
+    undefined,
+    access === 'user' ? 'latest' : 'available',
+  );
   if (isFailure(login)) return login;
   authenticator.endWithLogin(login, reply.raw);
   const { isAdministrator } = authenticator.options;
-  const isAllowed = access === 'user' || isAdministrator === undefined || (await isAdministrator(login.identity));
+  const isAllowed =
+    access === 'user' ||
+    access === 'status' ||
+    isAdministrator === undefined ||
+    (await isAdministrator(login.identity));
   if (isAllowed === true) return awaitAdmission?.(login.identity, () => request.raw.socket.destroyed);
   if (isFailure(isAllowed)) return isAllowed;
   const text = `User ${login.identity.user} is unauthorized to access this page; see dfs.cluster.administrators`;

@@ -11,13 +11,19 @@ export interface ValidToken {
   readonly password: Uint8Array;
 }
 
+/**
+ * The state against which a token is checked. `latest`: that of the cluster. `available`: the same, but a namenode that knows no
+ * leader accepts a token that is valid in its own state, which may lack a cancellation.
+ */
+export type TokenConsistency = 'latest' | 'available';
+
 /** What the endpoints of a namenode need to know about delegation tokens. */
 export interface TokenAuthority {
   /**
-   * Looks an identifier up in the newest state of the cluster (DelegationTokenSecretManager.retriableRetrievePassword).
+   * Looks an identifier up, by default in the newest state of the cluster (DelegationTokenSecretManager.retriableRetrievePassword).
    * Fails with InvalidToken, or with StandbyException or RetriableException while that state is not known.
    */
-  verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void): void;
+  verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void, consistency?: TokenConsistency): void;
   /**
    * True if a formerly valid token has been cancelled or revoked, or has expired, as far as this namenode knows. Only a
    * revocation invalidates a stateless token, because a transfer may take longer than the token's lifetime.

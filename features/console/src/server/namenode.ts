@@ -27,8 +27,8 @@ export const consoleNamenodeFeature: NamenodeFeature = {
   name: 'console',
   routeAccess: {
     anybody: '/*',
-    user: `/api/v1/updates /api/v1/history /api/v1/events /api/v1/timeline /api/v1/monitoring /api/v1/node/history
-      /api/v1/support-bundle /api/v1/problems /api/v1/quotas /api/v1/space /api/v1/balance /api/v1/rights /api/v1/open-files
+    status: '/api/v1/updates /api/v1/history /api/v1/events /api/v1/timeline /api/v1/monitoring /api/v1/node/history',
+    user: `/api/v1/support-bundle /api/v1/problems /api/v1/quotas /api/v1/space /api/v1/balance /api/v1/rights /api/v1/open-files
       /api/v1/zone /api/v1/s3-keys /api/v1/s3-keys/revoke /api/v1/deleted /api/v1/undelete`,
     instrumentation: '/api/v1/settings /api/v1/node',
   },

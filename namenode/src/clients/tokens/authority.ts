@@ -12,6 +12,7 @@ import {
   decodeDelegationTokenIdentifier,
   describeDelegationToken,
   type TokenAuthority,
+  type TokenConsistency,
   type TokenOwner,
   type ValidToken,
 } from '@rfs/protocol/tokens';
@@ -50,6 +51,7 @@ export interface TokenAuthorityDeps {
   readonly signer: TokenSigner;
   readonly service: ClientService;
   readonly clock: Clock;
+  readonly hasLeader: () => boolean;
 }
 
 /** Verifies delegation tokens at any namenode (DelegationTokenSecretManager). */
@@ -63,9 +65,13 @@ export class DelegationTokenAuthority implements TokenAuthority {
     this.config = config;
   }
 
-  /** This is a linearizable read. So a token works everywhere once it is issued, and nowhere once it is cancelled. */
-  verify(identifier: Uint8Array, done: (result: ValidToken | Failure) => void): void {
-    const { machine, service, registry } = this.deps;
+  /** By default a linearizable read, so a token works everywhere once it is issued, and nowhere once it is cancelled. */
+  verify(
+    identifier: Uint8Array,
+    done: (result: ValidToken | Failure) => void,
+    consistency: TokenConsistency = 'latest',
+  ): void {
+    const { machine, service, registry, hasLeader } = this.deps;
     const token = decodeDelegationTokenIdentifier({ identifier });
     if (!this.config.enabled || isFailure(token)) {
       done(failure('InvalidToken', 'This is not a delegation token of this cluster'));
@@ -75,6 +81,11 @@ export class DelegationTokenAuthority implements TokenAuthority {
       done(isFailure(expiryMs) ? expiryMs : this.check(token, identifier, expiryMs));
     if (registry.isElsewhere) {
       registry.expiryOf(token, check);
+      return;
+    }
+    // Only the leader can confirm a refusal, because this namenode may lack the token or its renewal.
+    if (consistency === 'available' && !hasLeader() && !this.hasEnded(identifier)) {
+      check(tokenExpiryOf(machine, token));
       return;
     }
     service.call('msync', {}, internalCallContext(INTERNAL_CALLER.user), {

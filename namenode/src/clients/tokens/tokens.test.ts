@@ -7,6 +7,7 @@ import {
   type DelegationTokenIdentifier,
   decodeDelegationTokenIdentifier,
   encodeDelegationTokenIdentifier,
+  type TokenConsistency,
   type ValidToken,
 } from '@rfs/protocol/tokens';
 import { TEST_SERVICE_CONFIG, TestNamenodeGroup } from '../../node/group.fixture.js';
@@ -25,11 +26,20 @@ function issue(group: TestNamenodeGroup, context: Partial<CallContext> = {}, mor
   return response?.token as TokenProto;
 }
 
-function verify(group: TestNamenodeGroup, at: number, { identifier }: Pick<TokenProto, 'identifier'>) {
+function verify(
+  group: TestNamenodeGroup,
+  at: number,
+  { identifier }: Pick<TokenProto, 'identifier'>,
+  consistency?: TokenConsistency,
+) {
   let found: ValidToken | Failure | undefined;
-  group.node(at).services.tokens.verify(identifier, (result) => {
-    found = result;
-  });
+  group.node(at).services.tokens.verify(
+    identifier,
+    (result) => {
+      found = result;
+    },
+    consistency,
+  );
   return found;
 }
 
@@ -73,6 +83,18 @@ test('a namenode that is behind neither rejects a new token nor accepts a cancel
   assert.deepEqual(late, ['StandbyException']);
   group.node(3).catchUp(true);
   assert.deepEqual([holder(group, fresh), holder(group, old)], ['alice', 'InvalidToken']);
+});
+
+test("a namenode's own state validates a token only on request, and only while it knows no leader", () => {
+  const group = closedGroup();
+  const [token, cancelled] = [issue(group), issue(group)];
+  group.node(3).lags = true;
+  group.node(1).call('cancelDelegationToken', { token: cancelled });
+  assert.equal(verify(group, 3, cancelled, 'available'), undefined);
+  group.node(3).catchUp(true);
+  group.loseLeader();
+  assert.equal((verify(group, 3, token, 'available') as ValidToken).owner.user, 'alice');
+  assert.deepEqual([verify(group, 3, token), verify(group, 3, cancelled, 'available')], [undefined, undefined]);
 });
 
 test('tokens are numbered from 1, also after a cancellation, and refusals name them as HDFS does', () => {

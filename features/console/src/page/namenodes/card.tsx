@@ -70,7 +70,7 @@ function useDetails(name: string) {
     return { ...details, tick, rate: readRate(before, details) };
   };
   const request = useRequest(read, [actingUserName.value, tick]);
-  // Requests can hang, as in a secure cluster without a quorum. The last values must not be shown as current then.
+  // Requests can hang, as when a namenode is paused. The last values must not be shown as current then.
   const isOutdated = request.value !== undefined && tick - request.value.tick > 1;
   return isOutdated ? { value: undefined, failure: 'The request was not answered in time.' } : request;
 }
