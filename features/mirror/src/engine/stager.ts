@@ -1,5 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, FileStatus } from '@rfs/client/dfs';
+import { isStagingName } from '@rfs/protocol/attributes';
 import { ecPolicyFromProto, REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { differingAttributes, fetchMirroredAttributes, type MirroredAttributes, setAttributes } from './attributes.js';
@@ -283,14 +284,12 @@ export class Stager {
   }
 
   /** A file gets its block size and erasure coding when it is created. */
-  private async layoutOf({
-    path,
-    mode,
-    blockSizeBytes,
-    replication,
-    isErasureCoded,
-  }: FileStatus): Promise<CreateFileOptions> {
+  private async layoutOf(file: FileStatus): Promise<CreateFileOptions> {
+    const { path, mode, replication, isErasureCoded } = file;
     if (this.options.usesTargetLayout) return { mode };
+    // Until a gateway publishes a short file, its block size may be below the minimum for new files.
+    const leastBytes = path.split('/').some(isStagingName) ? this.target.client.settings.blockSizeBytes : 0;
+    const blockSizeBytes = Math.max(file.blockSizeBytes, leastBytes);
     if (!isErasureCoded) return { mode, blockSizeBytes, replication, ecPolicyName: REPLICATION_EC_POLICY.name };
     const { ecPolicy } = await this.source.client.blockLocations(path, 0, 1);
     return { mode, blockSizeBytes, ecPolicyName: ecPolicyFromProto(ecPolicy!).name };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { reservedInodePath } from '@rfs/client/data-movement';
-import { STORAGE_SETTINGS_XATTR } from '@rfs/protocol/attributes';
+import { MOUNT_STAGING_PREFIX, STORAGE_SETTINGS_XATTR } from '@rfs/protocol/attributes';
 import { failure } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
 import { type ClusterDirectory, promoteTarget, promotionLosses, verifyMirror } from '../engine/index.js';
@@ -45,6 +45,15 @@ test('a file that grows inside a snapshot is completed, although no diff shows i
   await source.client.rename2('/open/d', '/open/e');
   await runMirrorRound(source, target);
   await assertEqualTrees(source, target);
+});
+
+test('the copy of a short staged file does not get its provisional block size, which a target may refuse', async () => {
+  const [source, target] = await sites('/staged');
+  const name = `${MOUNT_STAGING_PREFIX}0`;
+  await writeAndClose(await source.client.create(source.absolute(name), { replication: 1, lengthBytes: 3 }), 'new');
+  await runMirrorRound(source, target);
+  assert.equal((await target.status(name))?.blockSizeBytes, target.client.settings.blockSizeBytes);
+  assert.equal((await verifyMirror(source, target, testMirrorOptions(), assert.fail)).differenceCount, 0);
 });
 
 test('a file that is truncated and appended to its old length is copied again', async () => {
