@@ -102,6 +102,7 @@ test('it is an error when the namenode does not know whether all data is there',
   }));
   const found = statusMessageFindings({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
   assert.deepEqual(levels(found), ['error', 'error', 'error']);
+  assert.match(found[0]?.next ?? '', /rejected a datanode.*token\.fields/);
 });
 
 test('doctor reports a namenode that does not use the same store as the others', () => {

@@ -19,7 +19,9 @@ export const REMEDIES_BY_STATUS_KIND: Readonly<Record<string, string>> = {
     'A corrupt replica is replaced automatically if a good replica exists. Otherwise see rfs fsck / --explain',
   'blocks-differ': 'Do not delete anything. See rfs fsck / --explain',
   'rack-dependent': 'rfs fsck / --explain lists the files. rfs ec -verifyClusterSetup shows how many racks are needed.',
-  starting: 'Wait for re-replication. If it takes long, start the missing datanodes: rfs dfsadmin -report',
+  starting:
+    'If this lasts, start the missing datanodes. If they are running, the namenode logs "rejected a datanode" with the ' +
+    'remedy, such as another rfs.block.access.token.fields. To list the registered ones: rfs dfsadmin -report',
   waiting: 'If this persists, rfs fsck / --explain shows the cause.',
   'few-datanodes': 'If you cannot add datanodes, lower the replication: rfs fs -setrep',
 };
