@@ -1,6 +1,12 @@
 import { IMPLICIT_XATTR } from '@rfs/protocol/attributes';
 import type { RequestOf } from '@rfs/protocol/service';
-import { CommandKind, checkPathLength, type FileStatus, storagePolicyByName } from '../namespace/index.js';
+import {
+  CommandKind,
+  checkPathLength,
+  checkXAttrCount,
+  type FileStatus,
+  storagePolicyByName,
+} from '../namespace/index.js';
 import { checkStoragePolicyName } from './attributes/storage-policies.js';
 import { checkUserXAttrs } from './attributes/xattrs.js';
 import { auditOnlyIfTrue } from './audit/rule.js';
@@ -75,7 +81,11 @@ export const namespaceChangeCalls = {
       kind: CommandKind.MKDIRS,
       what: (request) => `Cannot create directory ${request.src}`,
       check: ({ src, rfsIsImplicit }, deps, caller) =>
-        checkPathLength(src, 'mkdirs') ?? (rfsIsImplicit ? checkUserXAttrs([IMPLICIT_XATTR], deps, caller) : undefined),
+        checkPathLength(src, 'mkdirs') ??
+        (rfsIsImplicit
+          ? (checkUserXAttrs([IMPLICIT_XATTR], deps, caller) ??
+            checkXAttrCount([IMPLICIT_XATTR], deps.config.maxXAttrs))
+          : undefined),
       command: (request, deps) => ({
         path: request.src,
         mode: request.masked.perm,

@@ -103,6 +103,7 @@ export {
 } from './mounts/federation.js';
 export { assignHashRange, findOwningNameservice, fullHashRange, hashRangesOverlap } from './mounts/hash-ranges.js';
 export { isSubtreeFrozenByProcedure, type NameserviceScope, nameserviceScopeOf } from './mounts/scope.js';
+export { checkXAttrCount } from './ops/attributes/change-xattr.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export { MAX_REENCRYPTED_FILES_PER_COMMAND } from './ops/encryption/reencryption.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';

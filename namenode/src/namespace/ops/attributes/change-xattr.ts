@@ -133,7 +133,7 @@ export function setXAttr(context: NamespaceOpContext, command: SetXAttrCommand):
     checkMayMarkPublic(context, inode, written) ??
     (command.batch && checkContentOrXAttrVersion(view.tree, caller, resolvedPathOf(inode), command.batch.ifVersion)) ??
     checkFlags(command, exists) ??
-    checkCount(xattrs, command.limit) ??
+    checkXAttrCount(xattrs, command.limit) ??
     checkTotalSize(xattrs) ??
     findFirstRefusal(written, (each) => checkMeaning(view, inode, each));
   if (denied !== undefined) return denied;
@@ -234,7 +234,7 @@ function checkFlags({ name, flags }: SetXAttrCommand, exists: boolean): Refusal 
 }
 
 /** Only attributes that users can see are counted (FSDirXAttrOp.isUserVisible). */
-function checkCount(xattrs: readonly XAttr[], limit: number): Refusal | undefined {
+export function checkXAttrCount(xattrs: readonly XAttr[], limit: number): Refusal | undefined {
   const seen = xattrs.filter(({ namespace }) => namespace <= XAttrNamespace.TRUSTED);
   if (seen.length <= limit) return undefined;
   return failure('IOException', `Cannot add additional XAttr to inode, would exceed limit of ${limit}`);
