@@ -117,6 +117,7 @@ export type { BlockWithNewStamp } from './ops/files/pipeline.js';
 export type { PublishFileResult } from './ops/files/publish.js';
 export { type CommandMessage, type CommandResult, checkCommandFieldRanges } from './ops/index.js';
 export { MAX_STORAGES_PER_COMMAND } from './ops/known-storages.js';
+export { wasOpenAtRestore } from './ops/restore.js';
 export type { IssuedToken } from './ops/tokens.js';
 export { MAX_PURGED_ENTRIES_PER_COMMAND } from './ops/tree/undelete.js';
 export { Access } from './permissions/access.js';

@@ -21,17 +21,11 @@ Reports the recovery point of a restored cluster, the files that are lost, chang
 that are newer than the namespace. The command changes nothing, and requires superuser privileges.
 
 With the backup FILE, it also lists the files of the backup that no nameservice has. Use this after restoring only some nameservices:
-there is no other record of files that were moved to those nameservices after the backup. After safe mode, only the backup
-that was restored shows which files were open.`;
-
-const OPEN_FILES_UNKNOWN =
-  'Safe mode has ended, so the files that were open at the recovery point are not listed. Only a backup file that was restored has them.';
+there is no other record of files that were moved to those nameservices after the backup.`;
 
 /** What the namenodes know about the files of a restored cluster. */
 interface RestoredFiles {
   readonly recoveryPointMs: number | undefined;
-  /** True after safe mode, when lease recovery may have closed the files that were open, so that `losses` lacks them. */
-  readonly lacksOpenFiles: boolean;
   readonly losses: LossReportEntry[];
   /** The files that were appended to or truncated, and whose affected block has only newer replicas. */
   readonly adoptable: LossReportEntry[];
@@ -46,20 +40,17 @@ export const reportRestoreLosses = createAdminCommand({
     if (more.length > 0) return undefined;
     return async ({ namenodes, web }, { workingDirectory }) => {
       const { di } = await namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
-      const { recoveryPointMs, losses, adoptable, lacksOpenFiles } = await fetchRestoreLosses(web);
-      const openAtMs = lacksOpenFiles ? recoveryPointMs : undefined;
-      const fromBackup =
-        file === undefined ? undefined : await lossesInBackup(namenodes, resolve(workingDirectory, file), openAtMs);
+      const { recoveryPointMs, losses, adoptable } = await fetchRestoreLosses(web);
+      const fromBackup = file === undefined ? [] : await lossesInBackup(namenodes, resolve(workingDirectory, file));
       const stats = await namenodes.call('getFsStats', {});
       const { rfsFutureBlocks: newerBlocks = 0, blocks_in_future: newerBytes = 0 } = stats;
       const report = createLossReport(
         recoveryPointMs,
-        [...losses, ...(fromBackup?.losses ?? [])],
+        [...losses, ...fromBackup],
         [
           `Live datanodes: ${di.length}. If any datanodes are down, start them and run this command again.`,
           `Blocks that are newer than the restored state: ${newerBlocks}, with ${newerBytes} bytes in all replicas. ` +
             'Files that were created later have no path here, and appended blocks cannot be attributed to their files.',
-          ...(lacksOpenFiles && !fromBackup?.listsOpen ? [OPEN_FILES_UNKNOWN] : []),
         ],
       );
       const next =
@@ -74,14 +65,15 @@ export const reportRestoreLosses = createAdminCommand({
 /** Snapshots and open files count too. Throws FailureError unless the whole tree was checked. */
 export async function fetchRestoreLosses(web: NamenodeHttpContext): Promise<RestoredFiles> {
   const lines = await lossLines(web);
-  const files = lines.filter((line) => line.kind === 'file');
   const restored = lines.filter((line) => line.kind === 'nameservice').filter((each) => each.recoveryPointMs > 0);
-  // A nameservice that has left safe mode may have its recovery point from an earlier restore.
+  // A nameservice that has left safe mode may have its recovery point and its open files from an earlier restore.
   const pending = restored.filter(({ isPending }) => isPending).map((each) => each.recoveryPointMs);
+  const files = lines
+    .filter((line) => line.kind === 'file')
+    .filter(({ loss, isPending }) => loss.kind !== 'open' || isPending || pending.length === 0);
   const latest = restored.length === 0 ? undefined : maxOf(restored.map((each) => each.recoveryPointMs));
   return {
     recoveryPointMs: pending.length > 0 ? minOf(pending) : latest,
-    lacksOpenFiles: restored.length > 0 && pending.length === 0,
     losses: files.map(({ loss }) => loss),
     adoptable: files.filter(({ isAdoptable }) => isAdoptable).map(({ loss }) => loss),
   };
@@ -105,8 +97,8 @@ async function lossLines({ authority, http }: NamenodeHttpContext): Promise<Rest
   throw new FailureError(failure('IOException', `The check of the files has failed: ${reason}`));
 }
 
-/** The files of a backup whose inodes no nameservice has, and those that were open if it was taken at `openAtMs`. */
-async function lossesInBackup(namenodes: NamenodeCalls, file: string, openAtMs: number | undefined) {
+/** The files of a backup whose inodes no nameservice has. */
+async function lossesInBackup(namenodes: NamenodeCalls, file: string): Promise<LossReportEntry[]> {
   const exists = (id: number): Promise<boolean> =>
     namenodes.call('getFileLinkInfo', { src: reservedInodePath(id) }).then(
       ({ fs }) => fs !== undefined,
@@ -117,16 +109,13 @@ async function lossesInBackup(namenodes: NamenodeCalls, file: string, openAtMs: 
     'in the backup, but in no nameservice: it was later deleted, or moved to a nameservice that was restored';
   const losses: LossReportEntry[] = [];
   const backup = await UnpackedBackup.open(file);
-  const listsOpen = backup.backup.timeMs === openAtMs;
   try {
     for (const batch of backup.files()) {
       const found = await Promise.all(batch.map(({ id }) => exists(id)));
       for (const { path, lengthBytes } of batch.filter((_, at) => !found[at]))
         losses.push({ kind: 'lost', path, reason, originalBytes: lengthBytes });
-      for (const { path } of batch.filter(({ isOpen }) => listsOpen && isOpen))
-        losses.push({ kind: 'open', path, reason: 'being written when the backup was taken' });
     }
-    return { losses, listsOpen };
+    return losses;
   } finally {
     await backup.close();
   }

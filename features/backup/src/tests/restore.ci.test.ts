@@ -98,14 +98,5 @@ test("a restore overwrites its own cluster's file system only on request, and no
   const http = /"http":"([^"]*)"[^\n]*namenode serves/.exec(namenode.log)?.[1];
   const at = ['-fs', `hdfs://${await namenode.rpc()}`, '-D', `dfs.namenode.http-address=${http}`];
   await runRfs(['dfsadmin', ...at, '-safemode', 'forceExit']);
-  // Neither a later safe mode nor another backup shows the files that were open at the recovery point.
-  await runRfs(['dfsadmin', ...at, '-safemode', 'enter']);
-  const other = join(root, 'later.backup');
-  assert.equal((await runRfs(['backup', other], environment)).code, 0);
-  for (const file of [[], [other]]) {
-    const { out } = await runRfs(['restore', '--report', ...at, ...file]);
-    assert.match(out, /files that were open .* are not listed/);
-    assert.doesNotMatch(out, /\/open: /);
-  }
-  assert.match((await runRfs(['restore', '--report', ...at, backup])).out, /^ {2}open +\/open: /m);
+  assert.match((await runRfs(['restore', '--report', ...at])).out, /^ {2}open +\/open: /m);
 });

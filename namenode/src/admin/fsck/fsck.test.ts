@@ -407,3 +407,22 @@ test('file names in the commands that fsck suggests are escaped against word spl
   assert.ok(adviceFor([0], 5).includes("rfs fs -setrep 3 '/d/\\* ;x'\n"));
   assert.ok(adviceFor([], 2).includes("rfs fsck '/d/* ;x' -salvage"));
 });
+
+test('the loss report lists the files that were open at the last restore, also after they are closed', () => {
+  const fsckHarness = new FsckHarness([0, 1]);
+  const { harness } = fsckHarness;
+  const restoreInPlace = (): void => {
+    harness.run('root', CommandKind.SET_SAFE_MODE, { on: true, restore: {} });
+    harness.run('root', CommandKind.SET_SAFE_MODE, { on: false });
+  };
+  const listed = () => fsckHarness.request('path=/&rfslosses=1').match(/(?<="kind":"open".*"path":")[^"]+/g);
+  const file = { path: '/d/earlier', fileId: 0, clientName: 'client' };
+  const layout = { mode: 0o644, flags: 1, createParent: true, replication: 2, blockSizeBytes: 100 };
+  harness.run('alice', CommandKind.CREATE, { ...file, ...layout });
+  restoreInPlace();
+  assert.equal(harness.run('alice', CommandKind.COMPLETE, { ...file, minimal: [] }), true);
+  fsckHarness.createOpenFile('/d/later');
+  assert.deepEqual(listed(), ['/d/earlier']);
+  restoreInPlace();
+  assert.deepEqual(listed(), ['/d/later']);
+});

@@ -1,6 +1,6 @@
 // The check behind `rfs restore --report`: the files of a restored namespace, compared with the replicas on the datanodes.
 import type { LossReportEntry } from '@rfs/base/loss-report';
-import { type FileBlocks, type FileStatus, StoredBlockState } from '../../namespace/index.js';
+import { type FileBlocks, type FileStatus, StoredBlockState, wasOpenAtRestore } from '../../namespace/index.js';
 import { computeBlockHealth } from './block-health.js';
 import type { FsckDeps } from './deps.js';
 import type { FsckFormatter, FsckResult } from './formatters.js';
@@ -9,8 +9,13 @@ import type { FsckFormatter, FsckResult } from './formatters.js';
 export type RestoreLossReportLine =
   /** Sent once for each nameservice. `recoveryPointMs` is 0 if the nameservice was never restored. See NamespaceStateRow. */
   | { readonly kind: 'nameservice'; readonly recoveryPointMs: number; readonly isPending: boolean }
-  /** `isAdoptable`: `rfs restore --adopt` can give the file its newer replicas. */
-  | { readonly kind: 'file'; readonly loss: LossReportEntry; readonly isAdoptable: boolean }
+  /** `isAdoptable`: `rfs restore --adopt` can give the file its newer replicas. `isPending`: that of its nameservice. */
+  | {
+      readonly kind: 'file';
+      readonly loss: LossReportEntry;
+      readonly isAdoptable: boolean;
+      readonly isPending: boolean;
+    }
   | FsckResult;
 
 export const RESTORE_LOSS_FORMATTER: FsckFormatter = {
@@ -32,7 +37,7 @@ export function formatRestoreLossLine(
   found: FileBlocks,
 ): string {
   const line = (loss: Omit<LossReportEntry, 'path'>, isAdoptable = false) =>
-    toJsonLine({ kind: 'file', loss: { ...loss, path }, isAdoptable });
+    toJsonLine({ kind: 'file', loss: { ...loss, path }, isAdoptable, isPending: machine.state.isRestorePending });
   const unreadable = found.blocks.filter(({ id, state, lengthBytes }) => {
     if (state !== StoredBlockState.COMPLETE) return false;
     const health = computeBlockHealth(
@@ -56,10 +61,9 @@ export function formatRestoreLossLine(
     const reason = `${unreadable.length} of ${found.blocks.length} blocks cannot be read`;
     return line({ kind: 'lost', reason, originalBytes: status.lengthBytes });
   }
-  // After safe mode, a file may have been opened by a writer of the restored cluster.
-  if (found.underConstruction)
-    return machine.state.isRestorePending ? line({ kind: 'open', reason: 'being written at the recovery point' }) : '';
-  if (!found.blocks.some(({ id }) => blocks.hasNewerReplica(id))) return '';
+  if (wasOpenAtRestore(machine.tree, status.id) && !path.includes('/.snapshot/'))
+    return line({ kind: 'open', reason: 'being written at the recovery point' });
+  if (found.underConstruction || !found.blocks.some(({ id }) => blocks.hasNewerReplica(id))) return '';
   const reason = 'appended to or truncated later, and the newer replicas are discarded';
   return line({ kind: 'replaced', reason, recoveredBytes: status.lengthBytes });
 }

@@ -26,7 +26,7 @@ import { MetaRowId } from '../rows/keys.js';
 import { encodeNamespaceLimits, namespaceLimitsFromCommand } from '../rows/limits.js';
 import { type ClusterIdentityRow, encodeClusterIdentityRow } from '../rows/records.js';
 import { FIRST_LOG_VERSION } from '../rows/versions.js';
-import { skipIdsAfterRestore } from './restore.js';
+import { recordOpenFilesAtRestore, skipIdsAfterRestore } from './restore.js';
 
 const skippedRange = createRangeCheck('number of skipped ids', 0, MAX_COUNTER_START);
 const sizeRange = createRangeCheck('limit', 0, Number.MAX_SAFE_INTEGER, 'IllegalArgumentException');
@@ -147,7 +147,10 @@ function setSafeMode({ view }: NamespaceOpContext, command: SetSafeModeCommand):
   view.state.isRestorePending = command.on && (view.state.isRestorePending || command.restore !== undefined);
   if (!command.on) view.state.exitCount++;
   if (command.isForced === true) view.state.forcedExitCount++;
-  if (command.restore !== undefined) skipIdsAfterRestore(view.state, command.restore.backupMs ?? view.previousTimeMs);
+  if (command.restore !== undefined) {
+    skipIdsAfterRestore(view.state, command.restore.backupMs ?? view.previousTimeMs);
+    recordOpenFilesAtRestore(view);
+  }
   view.changes++;
   return command.on;
 }

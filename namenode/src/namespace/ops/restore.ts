@@ -1,4 +1,7 @@
+import type { NamespaceBatchView } from '../batch/batch-view.js';
+import { idInRowKey, TablePrefix, tableKeyBounds } from '../rows/keys.js';
 import type { NamespaceStateRow } from '../rows/records.js';
+import type { InodeTree } from '../tree/tree.js';
 
 const MIN_SKIPPED = 2 ** 31;
 /**
@@ -25,4 +28,21 @@ export function skipIdsAfterRestore(state: NamespaceStateRow, recoveryPointMs: n
   state.lastBlockId += count;
   state.lastInodeId += count;
   state.recoveryPointMs = recoveryPointMs;
+}
+
+/** Records which files are open, in place of those of an earlier restore. Lease recovery closes them after safe mode. */
+export function recordOpenFilesAtRestore({ writer, tree: { keys } }: NamespaceBatchView): void {
+  const idsIn = (table: number): number[] => {
+    const ids: number[] = [];
+    writer.range(...tableKeyBounds(table), (key) => ids.push(idInRowKey(key)) > 0);
+    return ids;
+  };
+  const { OPEN_AT_RESTORE, OPEN_FILES } = TablePrefix;
+  for (const id of idsIn(OPEN_AT_RESTORE)) writer.delete(keys.ofInode(OPEN_AT_RESTORE, id));
+  for (const id of idsIn(OPEN_FILES)) writer.put(keys.ofInode(OPEN_AT_RESTORE, id), new Uint8Array(0));
+}
+
+/** True if the file was being written at the recovery point of this nameservice's last restore. */
+export function wasOpenAtRestore({ store, keys }: InodeTree, inode: number): boolean {
+  return store.get(keys.ofInode(TablePrefix.OPEN_AT_RESTORE, inode)) !== undefined;
 }

@@ -31,6 +31,8 @@ export const TablePrefix = {
   DELETIONS: 0x19,
   /** (former parent, former name, log index) → retained inode. */
   DELETIONS_BY_PARENT: 0x1a,
+  /** file that was open at the recovery point of the last restore → nothing. */
+  OPEN_AT_RESTORE: 0x1b,
   /** snapshot → its name, and the old row of its directory's own inode; 0 → the highest number so far. */
   SNAPSHOTS: 0x20,
   /** (key of a row, snapshot) → the old row, as that snapshot and older ones see it. */

@@ -17,6 +17,7 @@ export const MEMORY_RESIDENT_KEY_RANGES: readonly (readonly [Uint8Array, Uint8Ar
     TablePrefix.STORAGES,
     TablePrefix.KNOWN_STORAGES,
     TablePrefix.OPEN_FILES,
+    TablePrefix.OPEN_AT_RESTORE,
     TablePrefix.SNAPSHOTS,
     TablePrefix.SNAPSHOTTABLE,
     TablePrefix.TOKENS,

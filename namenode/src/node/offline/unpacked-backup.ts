@@ -50,13 +50,11 @@ export class UnpackedBackup {
   }
 
   /** The files of all nameservices, in batches. */
-  *files(): Generator<{ id: number; path: string; lengthBytes: number; isOpen: boolean }[]> {
+  *files(): Generator<{ id: number; path: string; lengthBytes: number }[]> {
     for (const number of this.stores.keys()) {
       for (const batch of namespaceEntryBatches(this.namespace(number).tree)) {
         yield batch.flatMap(({ path, inode }) =>
-          inode.kind === InodeKind.FILE
-            ? [{ id: inode.id, path, lengthBytes: inode.lengthBytes, isOpen: inode.underConstruction }]
-            : [],
+          inode.kind === InodeKind.FILE ? [{ id: inode.id, path, lengthBytes: inode.lengthBytes }] : [],
         );
       }
     }
