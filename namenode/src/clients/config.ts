@@ -45,6 +45,7 @@ export interface ClientCallConfig {
   readonly snapshots: {
     readonly perDirectory: number;
     readonly inAll: number;
+    readonly maxKeptXAttrBytes: number;
     readonly captureOpenFiles: boolean;
     /** The number of entries in one page of a snapshot diff. */
     readonly diffPageEntries: number;

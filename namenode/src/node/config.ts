@@ -96,6 +96,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
     snapshots: {
       perDirectory: config.get(options.directorySnapshots),
       inAll: config.get(options.allSnapshots),
+      maxKeptXAttrBytes: config.get(options.maxKeptXAttrBytes),
       captureOpenFiles: config.get(options.captureOpenFiles),
       diffPageEntries: config.get(options.differencePage),
       ownTrash: config.get(options.snapshotTrash),

@@ -86,7 +86,14 @@ export const TEST_SERVICE_CONFIG = {
   typeQuotas: true,
   userEcPolicies: true,
   eventsPerCall: 1000,
-  snapshots: { perDirectory: 100, inAll: 100, diffPageEntries: 3, ownTrash: false, captureOpenFiles: false },
+  snapshots: {
+    perDirectory: 100,
+    inAll: 100,
+    maxKeptXAttrBytes: 1000,
+    diffPageEntries: 3,
+    ownTrash: false,
+    captureOpenFiles: false,
+  },
   tokens: {
     enabled: false,
     keyIntervalMs: 4000,

@@ -96,6 +96,7 @@ export const directorySnapshotCalls = {
         name: request.snapshotName || defaultName(deps.clock.nowMs()),
         directoryLimit: deps.config.snapshots.perDirectory,
         totalLimit: deps.config.snapshots.inAll,
+        maxKeptXAttrBytes: deps.config.snapshots.maxKeptXAttrBytes,
         captureOpenFiles: deps.config.snapshots.captureOpenFiles,
       }),
       respond: (snapshotPath: string) => ({ snapshotPath }),

@@ -283,6 +283,7 @@ const messages: Messages = {
     name: snapshotName,
     directoryLimit: mostly(fc.constant(5), edge),
     totalLimit: mostly(fc.constant(9), edge),
+    maxKeptXAttrBytes: edge,
   }),
   [CommandKind.RENAME_SNAPSHOT]: fc.record({ path, oldName: snapshotName, newName: snapshotName }),
   [CommandKind.DELETE_SNAPSHOT]: fc.record({ path, name: snapshotName }),

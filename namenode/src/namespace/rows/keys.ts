@@ -50,6 +50,8 @@ export const TablePrefix = {
    * snapshot-usage.ts.
    */
   QUOTA_OWNERS: 0x26,
+  /** snapshot → the size of its row versions of the XATTRS table, unless that is 0. */
+  SNAPSHOT_XATTR_BYTES: 0x27,
   /** sequence number → delegation token. The empty key has the last number. */
   TOKENS: 0x30,
   /** (expiry, sequence number) → nothing. */

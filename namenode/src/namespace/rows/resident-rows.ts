@@ -20,6 +20,7 @@ export const MEMORY_RESIDENT_KEY_RANGES: readonly (readonly [Uint8Array, Uint8Ar
     TablePrefix.OPEN_AT_RESTORE,
     TablePrefix.SNAPSHOTS,
     TablePrefix.SNAPSHOTTABLE,
+    TablePrefix.SNAPSHOT_XATTR_BYTES,
     TablePrefix.TOKENS,
     TablePrefix.TOKENS_BY_EXPIRY,
     TablePrefix.TOKEN_OWNERS,

@@ -142,7 +142,9 @@ describe('snapshots compared with complete copies', () => {
         assert.deepEqual(again.told, harness.told);
         while (harness.run('root', CommandKind.PURGE, { limit: 3 }) !== 0);
         assert.deepEqual(
-          [...rowsOf(harness, TablePrefix.VERSIONS), ...rowsOf(harness, TablePrefix.VERSIONS_BY_SNAPSHOT)],
+          [TablePrefix.VERSIONS, TablePrefix.VERSIONS_BY_SNAPSHOT, TablePrefix.SNAPSHOT_XATTR_BYTES].flatMap((table) =>
+            rowsOf(harness, table),
+          ),
           [],
         );
         assert.deepEqual(rowsOf(harness, TablePrefix.SNAPSHOTS).length <= 1, true);

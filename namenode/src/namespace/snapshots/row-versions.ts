@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { decodeSnapshotSpans, encodeSnapshotSpans, type SnapshotSpan } from '../inodes/snapshot-spans.js';
-import { TablePrefix } from '../rows/keys.js';
+import { RowKeyBuilder, TablePrefix, tableKeyBounds } from '../rows/keys.js';
 
 /** An old row. It is valid for the snapshot with `number`, and for the earlier ones that are in `seen`. */
 export interface SnapshotRowVersion {
@@ -22,6 +22,7 @@ const MAX_KEY_BYTES = 511;
 const MARK = Uint8Array.of(1);
 
 const keyBuffers = [Buffer.alloc(MAX_KEY_BYTES), Buffer.alloc(MAX_KEY_BYTES), Buffer.alloc(MAX_KEY_BYTES)] as const;
+const keys = new RowKeyBuilder();
 const reader = new ByteReader(new Uint8Array(0));
 const writer = new ByteWriter(1024);
 
@@ -80,7 +81,7 @@ export function rowVersionBySnapshotKey(number: number, key: Uint8Array = new Ui
   return made.subarray(0, 5 + key.length);
 }
 
-/** The number of the snapshot in a key of the VERSIONS_BY_SNAPSHOT table. */
+/** The number of the snapshot in a key of the VERSIONS_BY_SNAPSHOT or SNAPSHOT_XATTR_BYTES table. */
 export function snapshotNumberInKey(key: Uint8Array): number {
   return Buffer.from(key.buffer, key.byteOffset, key.length).readUInt32BE(1);
 }
@@ -146,6 +147,7 @@ export function putRowVersion(
   key: Uint8Array,
   { number, seen, value, mark }: SnapshotRowVersion,
 ): void {
+  countXAttrBytes(store, key, number, value);
   writer.reset();
   encodeSnapshotSpans(writer, seen);
   writer.uint8(value === undefined ? 0 : 1 + mark);
@@ -155,8 +157,38 @@ export function putRowVersion(
 }
 
 export function deleteRowVersion(store: StoreWriter, key: Uint8Array, number: number): void {
+  countXAttrBytes(store, key, number, undefined);
   store.delete(keptKey(key, number));
   store.delete(rowVersionBySnapshotKey(number, key));
+}
+
+/** Updates the SNAPSHOT_XATTR_BYTES table for a row version that is about to get this value. */
+function countXAttrBytes(store: StoreWriter, key: Uint8Array, number: number, value: Uint8Array | undefined): void {
+  if (key[0] !== TablePrefix.XATTRS) return;
+  const addedBytes = (value?.length ?? 0) - (rowVersionForSnapshot(store, key, number)?.value?.length ?? 0);
+  const counter = keys.small(TablePrefix.SNAPSHOT_XATTR_BYTES, number);
+  const bytes = decodeByteCount(store.get(counter)) + addedBytes;
+  if (bytes > 0) {
+    writer.reset();
+    writer.varint64(bytes);
+    store.put(counter, writer.written());
+  } else store.delete(counter);
+}
+
+/** The size of the replaced and deleted extended attributes that are kept for the snapshots with these numbers. */
+export function keptXAttrBytes(store: StoreReader, numbers: ReadonlySet<number>): number {
+  let bytes = 0;
+  store.range(...tableKeyBounds(TablePrefix.SNAPSHOT_XATTR_BYTES), (key, value) => {
+    if (numbers.has(snapshotNumberInKey(key))) bytes += decodeByteCount(value);
+    return true;
+  });
+  return bytes;
+}
+
+function decodeByteCount(value: Uint8Array | undefined): number {
+  if (value === undefined) return 0;
+  reader.reset(value);
+  return reader.varint64();
 }
 
 /** The id of the block in a row of the BLOCKS table; undefined when there is no row. */

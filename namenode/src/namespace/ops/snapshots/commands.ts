@@ -21,6 +21,7 @@ import { checkOwner, checkSuperuser } from '../../permissions/permissions.js';
 import { PathResolutionMode, resolveInodes, resolvePath } from '../../permissions/resolve.js';
 import type { Refusal } from '../../refusal.js';
 import { encodeInode } from '../../rows/records.js';
+import { keptXAttrBytes } from '../../snapshots/row-versions.js';
 import { MAX_SNAPSHOTS, type Snapshot, type SnapshotManager } from '../../snapshots/snapshot-manager.js';
 import { invalidPathRefusal, isValidPathComponent, snapshotPathOf } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
@@ -127,7 +128,7 @@ function createSnapshot(context: NamespaceOpContext, command: CreateSnapshotComm
   const root = ownRoot(context, path, 'Cannot create snapshot for ', name, true);
   if (isFailure(root)) return root;
   const { snapshots } = view.tree;
-  const full = checkRoom(snapshots, root.id, command);
+  const full = checkRoom(snapshots, root.id, command) ?? checkKeptXAttrs(context, root.id, command);
   if (full !== undefined) return full;
   if (snapshots.find(root.id, name) !== undefined) {
     return failure(
@@ -177,6 +178,25 @@ function checkRoom(snapshots: SnapshotManager, root: number, command: CreateSnap
   return length < directoryLimit
     ? undefined
     : tooMany('create', length, 'per directory snapshot limit', directoryLimit);
+}
+
+/**
+ * Each snapshot can keep another copy of all extended attributes, which no quota counts. The snapshot is refused rather
+ * than the change, so that files can always be deleted. Superusers are exempt, so that no user can stop their backups.
+ */
+function checkKeptXAttrs(
+  { view, caller }: NamespaceOpContext,
+  root: number,
+  { path, maxKeptXAttrBytes }: CreateSnapshotCommand,
+): Refusal | undefined {
+  if (caller.superuser || maxKeptXAttrBytes === undefined) return undefined;
+  const bytes = keptXAttrBytes(view.writer, new Set(view.tree.snapshots.of(root).map(({ number }) => number)));
+  if (bytes <= maxKeptXAttrBytes) return undefined;
+  return failure(
+    'SnapshotException',
+    `Failed to create snapshot: the snapshots of ${path} keep ${bytes} bytes of old extended attributes and ` +
+      `rfs.namenode.snapshot.xattrs.max-bytes is ${maxKeptXAttrBytes}. Delete older snapshots first`,
+  );
 }
 
 function tooMany(what: 'create' | 'add', count: number, which: string, limit: number): Refusal {

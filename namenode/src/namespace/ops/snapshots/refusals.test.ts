@@ -1,10 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import { NamespaceHarness, testCallerOf } from '../../harness.fixture.js';
+import { NamespaceHarness, type TestUserName, testCallerOf } from '../../harness.fixture.js';
 import { CommandKind, listSnapshots } from '../../index.js';
-
-/** Each of these rules was found by comparing answers with those of Apache's namenode. */
 
 /** A directory /d that all users may use, with a snapshot s and a child directory. */
 function withSnapshot(): NamespaceHarness {
@@ -28,4 +26,36 @@ test('the list of snapshots has the present number of entries of their directory
   const listed = listSnapshots(harness.machine.tree, testCallerOf('root'), '/d');
   assert.ok(!isFailure(listed));
   assert.equal(listed[0]?.status.childCount, 2);
+});
+
+test('a user gets no snapshot while those of the directory keep too many old extended attributes', () => {
+  const harness = NamespaceHarness.made();
+  for (const path of ['/d', '/other']) {
+    harness.run('root', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true });
+    harness.run('root', CommandKind.SET_OWNER, { path, owner: 'alice' });
+    harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path });
+  }
+  harness.run('alice', CommandKind.MKDIRS, { path: '/d/a', mode: 0o777, createParent: true });
+  const xattr = { path: '/d/a', namespace: 0, name: 'x', value: new Uint8Array(1000), flags: 3, limit: 32 };
+  const snapshot = (name: string, user: TestUserName = 'alice', path = '/d') =>
+    harness.outcome(user, CommandKind.CREATE_SNAPSHOT, { path, name, maxKeptXAttrBytes: 1500 });
+  const outcomes = ['s', 't', 'u'].map((name) => {
+    assert.equal(harness.run('alice', CommandKind.SET_XATTR, xattr), true);
+    return snapshot(name);
+  });
+  assert.deepEqual(outcomes, ['/d/.snapshot/s', '/d/.snapshot/t', 'SnapshotException']);
+  harness.restart();
+  assert.equal(snapshot('u'), 'SnapshotException');
+  assert.equal(snapshot('u', 'alice', '/other'), '/other/.snapshot/u');
+  assert.equal(snapshot('backup', 'root'), '/d/.snapshot/backup');
+  harness.run('alice', CommandKind.DELETE_SNAPSHOT, { path: '/d', name: 's' });
+  assert.equal(snapshot('u'), '/d/.snapshot/u');
+
+  assert.equal(harness.run('alice', CommandKind.DELETE, { path: '/d/a', recursive: true }), true);
+  harness.run('alice', CommandKind.DELETE_SNAPSHOT, { path: '/d', name: 'u' });
+  assert.equal(
+    snapshot('v'),
+    'SnapshotException',
+    'an older snapshot has inherited the attributes of the deleted entry',
+  );
 });

@@ -233,7 +233,7 @@ export class ModelFileSystem {
       case CommandKind.SET_REPLICATION:
         return this.setReplication(caller, message as Message<typeof kind>);
       default: {
-        const outcome = this.snapshots.change(root, caller, kind, message);
+        const outcome = this.snapshots.change(root, caller, kind, message, told);
         if (kind === CommandKind.DELETE_SNAPSHOT) this.blocks.forgetKept();
         if (outcome !== undefined) return outcome;
         const response = this.changeBlocks(kind, caller, message);
@@ -503,7 +503,10 @@ export class ModelFileSystem {
     const to = resolveModelPath(this.root, path);
     const { last } = to;
     if (last === undefined || !mayTraverse(caller, to) || !maySetUserXAttrs(caller, last)) return REFUSED_OUTCOME;
-    return how(last) ? saved(last) : REFUSED_OUTCOME;
+    const hadXAttrs = last.xattrs.size > 0;
+    if (!how(last)) return REFUSED_OUTCOME;
+    if (hadXAttrs) this.snapshots.keepXAttrsOf(last);
+    return saved(last);
   }
 }
 

@@ -1,5 +1,5 @@
 import { defineOption } from '../../option.js';
-import { booleanSetting, integerSetting } from '../../option-types.js';
+import { booleanSetting, byteSizeSetting, integerSetting } from '../../option-types.js';
 
 /** Settings of snapshots. */
 export const snapshotOptions = {
@@ -14,6 +14,14 @@ export const snapshotOptions = {
     type: integerSetting(0, 2 ** 28 - 1),
     default: '65536',
     help: 'Maximum number of snapshots in the file system.',
+  }),
+  maxKeptXAttrBytes: defineOption({
+    key: 'rfs.namenode.snapshot.xattrs.max-bytes',
+    type: byteSizeSetting(0),
+    default: '1g',
+    help:
+      'While the snapshots of a directory keep more than this size of replaced and deleted extended attributes, only ' +
+      'superusers can create another one.',
   }),
   captureOpenFiles: defineOption({
     key: 'dfs.namenode.snapshot.capture.openfiles',
