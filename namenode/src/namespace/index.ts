@@ -103,6 +103,7 @@ export {
 } from './mounts/federation.js';
 export { assignHashRange, findOwningNameservice, fullHashRange, hashRangesOverlap } from './mounts/hash-ranges.js';
 export { isSubtreeFrozenByProcedure, type NameserviceScope, nameserviceScopeOf } from './mounts/scope.js';
+export { checkXAttrCount } from './ops/attributes/change-xattr.js';
 export { checkMaySetQuota } from './ops/attributes/set-quota.js';
 export { MAX_REENCRYPTED_FILES_PER_COMMAND } from './ops/encryption/reencryption.js';
 export type { AddedEcPolicies } from './ops/erasure-coding/policies.js';
@@ -116,6 +117,7 @@ export type { BlockWithNewStamp } from './ops/files/pipeline.js';
 export type { PublishFileResult } from './ops/files/publish.js';
 export { type CommandMessage, type CommandResult, checkCommandFieldRanges } from './ops/index.js';
 export { MAX_STORAGES_PER_COMMAND } from './ops/known-storages.js';
+export { wasOpenAtRestore } from './ops/restore.js';
 export type { IssuedToken } from './ops/tokens.js';
 export { MAX_PURGED_ENTRIES_PER_COMMAND } from './ops/tree/undelete.js';
 export { Access } from './permissions/access.js';
