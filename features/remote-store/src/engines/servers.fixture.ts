@@ -33,6 +33,7 @@ export async function startMockTikv(...args: string[]) {
       const [regions, safePoint] = (await nextLine()).split(' ');
       return { regions: Number(regions), safePoint: BigInt(safePoint!) };
     },
+    signal: (signal: NodeJS.Signals) => void child.kill(signal),
     stop: () => void child.stdin.end(),
   };
 }

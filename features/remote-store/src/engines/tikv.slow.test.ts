@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { CertificateAuthority } from '@rfs/base/certificates';
 import { silentLogger } from '@rfs/base/log';
 import { systemClock as clock, VirtualClock } from '@rfs/base/system';
+import { PDMethods } from '../generated/pd.js';
 import { TikvClient } from '../tikv/index.js';
 import { GrpcTransport, type Transport } from '../tikv/transport.js';
 import { openEngine } from './open-engine.js';
@@ -17,6 +18,8 @@ const write = (client: TikvClient, value: string) =>
   client.transact(async () => KEYS.map((key) => ({ key, value: Buffer.from(value) })));
 const read = async (client: TikvClient) =>
   (await (await client.snapshot()).get(KEYS)).map((value) => Buffer.from(value ?? [])).join('');
+const getMembers = (transport: Transport, address: string) =>
+  transport.call(address, { path: '/pdpb.PD/GetMembers', ...PDMethods.GetMembers }, {}, 60_000);
 
 async function start(t: TestContext) {
   const standIn = await startMockTikv();
@@ -30,7 +33,7 @@ async function start(t: TestContext) {
   /** Writes with a client that dies before its `count`th call of this method. */
   const writeAndDie = (value: string, method: string, count: number) =>
     new Promise<void>((died) => {
-      const grpc = new GrpcTransport(clock);
+      const grpc = new GrpcTransport();
       let left = count;
       const call: Transport['call'] = (address, called, request) => {
         if (called.path.endsWith(method)) left--;
@@ -40,7 +43,7 @@ async function start(t: TestContext) {
       };
       void write(connect({ call, close: () => grpc.close() }, 2000), value);
     });
-  return { standIn, client: connect(new GrpcTransport(clock), 60_000), writeAndDie };
+  return { standIn, client: connect(new GrpcTransport(), 60_000), writeAndDie };
 }
 
 test('a writer that dies leaves all of its transaction or nothing, and the next one goes on', async (t) => {
@@ -85,7 +88,21 @@ test('commits advance the safe point from time to time, but not beside the keys 
   assert.equal(await safePoint(), first);
 });
 
-test('with TLS, both sides need a certificate of the CA', async (t) => {
+test('a server that has stopped is detected before the deadline of a call', async (t) => {
+  const { standIn } = await start(t);
+  const transport = new GrpcTransport();
+  t.after(() => transport.close());
+  await getMembers(transport, standIn.pd);
+  standIn.signal('SIGSTOP');
+  // The signal takes effect asynchronously.
+  const callUntilFailure = async () => {
+    for (;;) await getMembers(transport, standIn.pd);
+  };
+  await assert.rejects(callUntilFailure, /UNAVAILABLE: Connection dropped/).finally(() => standIn.signal('SIGCONT'));
+  assert.ok((await getMembers(transport, standIn.pd)).leader);
+});
+
+test('with TLS, both sides need a certificate of the CA, and the files can be replaced', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-tikv-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const [good, other] = [join(directory, 'good'), join(directory, 'other')];
@@ -101,4 +118,10 @@ test('with TLS, both sides need a certificate of the CA', async (t) => {
   await assert.rejects(commit(`ca=${good}/ca.crt`), /TiKV: gave up/);
   await assert.rejects(commit(`ca=${other}/ca.crt&${own}`, 3000), /certificate/);
   assert.equal(await commit(`ca=${good}/ca.crt&${own}`, 60_000), true);
+  const transport = new GrpcTransport({ ca: `${other}/ca.crt`, cert: `${other}/tls.crt`, key: `${other}/tls.key` });
+  t.after(() => transport.close());
+  await assert.rejects(getMembers(transport, standIn.pd), /certificate/);
+  cpSync(good, other, { recursive: true });
+  assert.ok((await getMembers(transport, standIn.pd)).leader);
+  await assert.rejects(getMembers(transport, standIn.pd.replace('127.0.0.1', '[::ffff:127.0.0.1]')), /does not match/);
 });

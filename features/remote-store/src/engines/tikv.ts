@@ -35,7 +35,7 @@ export class TikvEngine implements RemoteStoreEngine {
   private nextGcMs: number;
 
   constructor({ pd, name, tls }: TikvLocation, timeoutMs: number, clock: Clock, log: Logger) {
-    this.client = new TikvClient({ pd, transport: new GrpcTransport(clock, tls), clock, timeoutMs });
+    this.client = new TikvClient({ pd, transport: new GrpcTransport(tls), clock, timeoutMs });
     this.clock = clock;
     this.log = log;
     this.headKey = Buffer.from(`rfs/${name}/h`);

@@ -1,6 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { type Mutation, TwoPhaseCommit } from './commit.js';
 import { Deadline } from './deadline.js';
+import { LockResolver } from './locks.js';
 import { PlacementDriverClient } from './pd.js';
 import { RegionRouter } from './regions.js';
 import { advanceGcSafePoint } from './safe-point.js';
@@ -20,16 +21,18 @@ export interface TikvOptions {
 export class TikvClient {
   private readonly options: TikvOptions;
   private readonly regions: RegionRouter;
+  private readonly resolver: LockResolver;
 
   constructor(options: TikvOptions) {
     this.options = options;
     this.regions = new RegionRouter(options.transport, new PlacementDriverClient(options.transport, options.pd));
+    this.resolver = new LockResolver(this.regions);
   }
 
   /** A snapshot that includes every transaction committed before this call. */
   async snapshot(): Promise<TikvSnapshot> {
     const deadline = this.newDeadline();
-    return new TikvSnapshot(this.regions, await this.regions.pd.timestamp(deadline), deadline);
+    return new TikvSnapshot(this.regions, this.resolver, await this.regions.pd.timestamp(deadline), deadline);
   }
 
   /**
@@ -39,13 +42,13 @@ export class TikvClient {
    * @returns false if `decide` has returned nothing to write
    */
   async transact(decide: (snapshot: TikvSnapshot) => Promise<readonly Mutation[]>): Promise<boolean> {
-    const { regions } = this;
+    const { regions, resolver } = this;
     const deadline = this.newDeadline();
     for (let attempt = 0; ; attempt++) {
       const startTs = await regions.pd.timestamp(deadline);
-      const [primary, ...secondaries] = await decide(new TikvSnapshot(regions, startTs, deadline));
+      const [primary, ...secondaries] = await decide(new TikvSnapshot(regions, resolver, startTs, deadline));
       if (primary === undefined) return false;
-      if (await new TwoPhaseCommit(regions, startTs, primary, secondaries, deadline).run()) return true;
+      if (await new TwoPhaseCommit(regions, resolver, startTs, primary, secondaries, deadline).run()) return true;
       await deadline.backOff(attempt, 'other transactions write the same keys');
     }
   }
@@ -55,7 +58,7 @@ export class TikvClient {
    * breaks the older snapshots of all its clients. A TiDB does it itself.
    */
   advanceSafePoint(keepMs: number): Promise<void> {
-    return advanceGcSafePoint(this.regions, keepMs, () => this.newDeadline());
+    return advanceGcSafePoint(this.regions, this.resolver, keepMs, () => this.newDeadline());
   }
 
   /** Closes the connections. Running operations fail. */

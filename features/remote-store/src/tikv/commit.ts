@@ -1,6 +1,6 @@
 import { Op } from '../generated/tikv.js';
 import type { Deadline } from './deadline.js';
-import { locksInKeyErrors, resolveLocks, throwIfKeyError } from './locks.js';
+import { type LockResolver, locksInKeyErrors, throwIfKeyError } from './locks.js';
 import type { RegionRouter } from './regions.js';
 
 /** A put, or a delete if `value` is undefined. A value must not be empty. */
@@ -15,6 +15,7 @@ export interface Mutation {
  */
 export class TwoPhaseCommit {
   private readonly regions: RegionRouter;
+  private readonly resolver: LockResolver;
   private readonly startTs: bigint;
   private readonly primary: Mutation;
   private readonly secondaries: readonly Mutation[];
@@ -22,12 +23,14 @@ export class TwoPhaseCommit {
 
   constructor(
     regions: RegionRouter,
+    resolver: LockResolver,
     startTs: bigint,
     primary: Mutation,
     secondaries: readonly Mutation[],
     deadline: Deadline,
   ) {
     this.regions = regions;
+    this.resolver = resolver;
     this.startTs = startTs;
     this.primary = primary;
     this.secondaries = secondaries;
@@ -70,7 +73,7 @@ export class TwoPhaseCommit {
       async ({ errors }) => {
         hasConflict ||= errors.some((error) => error.conflict);
         if (hasConflict || errors.length === 0) return true;
-        await resolveLocks(regions, locksInKeyErrors(errors), deadline);
+        await this.resolver.resolve(locksInKeyErrors(errors), deadline);
         return false;
       },
       deadline,

@@ -9,6 +9,12 @@ type Name = keyof typeof PDMethods;
 type RequestOf<N extends Name> = Parameters<(typeof PDMethods)[N]['request']['encode']>[1];
 type ResponseOf<N extends Name> = ReturnType<(typeof PDMethods)[N]['response']['decode']>;
 
+/** Errors that no retry can change. PD identifies them only by their text, in the gRPC status or in the header. */
+const FINAL_ERRORS: Partial<Record<Name, RegExp>> = {
+  GetStore: /invalid store ID/,
+  UpdateServiceGCSafePoint: /ErrDecreasingTxnSafePoint/,
+};
+
 /** The placement driver, which gives out timestamps and knows where the regions are. Calls go to its leader. */
 export class PlacementDriverClient {
   private readonly transport: Transport;
@@ -35,7 +41,7 @@ export class PlacementDriverClient {
     return (BigInt(physical) << TIMESTAMP_LOGICAL_BITS) + BigInt(logical);
   }
 
-  /** Repeats the call until a leader responds without an error. */
+  /** Repeats the call until a leader responds without an error. After one of `FINAL_ERRORS`, the response is empty. */
   async call<N extends Name>(name: N, request: RequestOf<N>, deadline: Deadline): Promise<ResponseOf<N>> {
     for (let attempt = 0; !this.isClosed; attempt++) {
       this.leader ??= this.findLeader(deadline);
@@ -43,8 +49,10 @@ export class PlacementDriverClient {
       try {
         return await this.callAt(await leader, name, request, deadline);
       } catch (error) {
+        const { message } = error as Error;
+        if (FINAL_ERRORS[name]?.test(message)) return {} as ResponseOf<N>;
         if (this.leader === leader) this.leader = undefined;
-        await deadline.backOff(attempt, (error as Error).message);
+        await deadline.backOff(attempt, message);
       }
     }
     throw new Error('TiKV: the client is closed');
@@ -73,6 +81,8 @@ export class PlacementDriverClient {
   private async callAt<N extends Name>(address: string, name: N, request: RequestOf<N>, deadline: Deadline) {
     const method: GrpcMethod<{ header?: RequestHeader | undefined }, { header?: ResponseHeader | undefined }> = {
       path: `/pdpb.PD/${name}`,
+      // With the TSO microservice, PD responds to the end of this stream with an error.
+      isStream: name === 'Tso',
       ...PDMethods[name as Name],
     };
     const header = { cluster_id: this.clusterId };

@@ -96,6 +96,28 @@ test('a busy store is asked again after pauses, and other region errors make the
   }
 });
 
+test('a cached region whose store has been removed is looked up again', async () => {
+  const message = 'invalid store ID 1, not found';
+  for (const refusal of [new Error(message), { header: { error: { type: 1, message } } }]) {
+    const cluster = await knownCluster();
+    cluster.down.add('store1');
+    cluster.leaderStore = 2;
+    await get(cluster, 'a');
+    cluster.calls.length = 0;
+    cluster.script('GetStore', refusal);
+    assert.equal(await get(cluster, 'z'), 'Z');
+    assert.equal(namesOf(cluster), 'Tso GetStore GetRegion KvBatchGet');
+  }
+});
+
+test('a region error without a message is reported with its reason', async () => {
+  for (const kind of ['server_is_busy', 'disk_full']) {
+    const cluster = await knownCluster();
+    cluster.script('KvBatchGet', ...Array(100).fill({ region_error: { [kind]: { reason: 'overload' } } }));
+    await assert.rejects(get(cluster, 'a'), /region 0: overload$/);
+  }
+});
+
 test('a request that is too large is not repeated', async () => {
   const cluster = await knownCluster();
   cluster.script('KvBatchGet', { region_error: { message: 'too large', raft_entry_too_large: {} } });

@@ -68,6 +68,11 @@ export class RegionRouter {
       const region = await this.locate(place, deadline);
       const { leader } = region;
       const address = await this.addressOf(leader, deadline);
+      if (address === undefined) {
+        this.evict(region);
+        await deadline.backOff(attempt, `region ${region.id}: PD knows no store ${leader.store_id}`);
+        continue;
+      }
       const request = build(region);
       const context = { resolved_locks: [], ...request.context, region_id: region.id, region_epoch: region.epoch };
       const response = await this.transport
@@ -75,7 +80,7 @@ export class RegionRouter {
         .catch(({ message }: Error) => ({ region_error: { message } }));
       if (response.region_error === undefined) return [response as ResponseOf<N>, region];
       this.learn(region, response.region_error);
-      await deadline.backOff(attempt, `region ${region.id}: ${response.region_error.message}`);
+      await deadline.backOff(attempt, `region ${region.id}: ${describeRegionError(response.region_error)}`);
     }
   }
 
@@ -121,12 +126,12 @@ export class RegionRouter {
   private learn(region: Region, error: RegionError): void {
     if (error.raft_entry_too_large) throw new Error(`TiKV: ${error.message}. Raise raftstore.raft-entry-max-size`);
     if (error.server_is_busy || error.disk_full) return;
-    if (error.not_leader?.leader) {
-      region.leader = error.not_leader.leader;
-      return;
-    }
-    // Evict the cached region: it has split, merged, moved or lost its leader, or its store is unreachable. PD is
-    // queried next.
+    if (error.not_leader?.leader) region.leader = error.not_leader.leader;
+    else this.evict(region);
+  }
+
+  /** For a region that has split, merged, moved or lost its leader, or whose store is unreachable. PD is queried next. */
+  private evict(region: Region): void {
     this.cached = this.cached.filter((other) => other !== region);
     this.storeAddresses.delete(region.leader.store_id);
   }
@@ -166,13 +171,17 @@ export class RegionRouter {
     return region;
   }
 
-  private async addressOf({ store_id }: Peer, deadline: Deadline): Promise<string> {
+  /** Undefined if the store has been removed from the cluster. */
+  private async addressOf({ store_id }: Peer, deadline: Deadline): Promise<string | undefined> {
     const known = this.storeAddresses.get(store_id);
     const address = known ?? (await this.pd.call('GetStore', { store_id }, deadline)).store?.address;
-    if (address === undefined) throw new Error(`TiKV: PD knows no address of store ${store_id}`);
-    this.storeAddresses.set(store_id, address);
+    if (address !== undefined) this.storeAddresses.set(store_id, address);
     return address;
   }
+}
+
+function describeRegionError({ message, server_is_busy, disk_full }: RegionError): string {
+  return message ?? server_is_busy?.reason ?? disk_full?.reason ?? 'an error without a message';
 }
 
 function startsInTime({ start }: KeyRange, place: Place): boolean {

@@ -2,7 +2,7 @@ import { pushAll } from '@rfs/base/collections';
 import type { KeyError, KvPair } from '../generated/tikv.js';
 import type { Deadline } from './deadline.js';
 import { EMPTY_KEY, intersectKeyRanges, isKeyBeforeRangeEnd, type KeyRange } from './keys.js';
-import { locksInKeyErrors, resolveLocks } from './locks.js';
+import { type LockResolver, locksInKeyErrors } from './locks.js';
 import type { RegionRouter } from './regions.js';
 
 export interface KeyValuePair {
@@ -14,12 +14,14 @@ export interface KeyValuePair {
 export class TikvSnapshot {
   private readonly timestamp: bigint;
   private readonly regions: RegionRouter;
+  private readonly resolver: LockResolver;
   private readonly deadline: Deadline;
   /** Running transactions that can only commit after the timestamp. */
   private readonly context = { resolved_locks: [] as bigint[] };
 
-  constructor(regions: RegionRouter, timestamp: bigint, deadline: Deadline) {
+  constructor(regions: RegionRouter, resolver: LockResolver, timestamp: bigint, deadline: Deadline) {
     this.regions = regions;
+    this.resolver = resolver;
     this.timestamp = timestamp;
     this.deadline = deadline;
   }
@@ -77,7 +79,7 @@ export class TikvSnapshot {
     this.deadline.check('the response to a read arrived too late');
     const locks = locksInKeyErrors([response.error, ...response.pairs.map(({ error }) => error)]);
     if (locks.length === 0) return response.pairs.map(({ key = EMPTY_KEY, value = EMPTY_KEY }) => ({ key, value }));
-    pushAll(this.context.resolved_locks, await resolveLocks(this.regions, locks, this.deadline, this.timestamp));
+    pushAll(this.context.resolved_locks, await this.resolver.resolve(locks, this.deadline, this.timestamp));
     return undefined;
   }
 }

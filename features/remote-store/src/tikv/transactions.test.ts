@@ -60,6 +60,17 @@ test('a reader passes the lock of a running writer only if that must commit late
   assert.doesNotMatch(stepsOf(cluster), /ResolveLock/);
 });
 
+test('concurrent readers share a check of a lock, but only one that covers their timestamps', async () => {
+  const cluster = new ScriptedTikvCluster();
+  cluster.script('KvBatchGet', ...Array(20).fill(LOCKED));
+  cluster.script('KvCheckTxnStatus', ...Array(20).fill({ lock_ttl: 3000, action: TxnAction.MinCommitTSPushed }));
+  await Promise.all(Array.from({ length: 20 }, () => get(cluster)));
+  const reads = cluster.requests<BatchGetRequest>('KvBatchGet');
+  const pushedTo = cluster.requests<CheckTxnStatusRequest>('KvCheckTxnStatus').map((each) => each.caller_start_ts);
+  assert.deepEqual(pushedTo, [reads[0]?.version, reads[19]?.version]);
+  assert.equal(reads.filter(({ context }) => context?.resolved_locks.includes(LOCK_TS)).length, 20);
+});
+
 test('a scan discards the whole response in which it encounters a lock', async () => {
   const cluster = new ScriptedTikvCluster();
   cluster.script('KvScan', { pairs: [...LOCKED.pairs, { key: textToBytes('b'), value: textToBytes('B') }] });
@@ -152,4 +163,11 @@ test('the safe point is advanced after the locks of all regions, and only as far
   assert.equal(stepsOf(cluster), 'ScanLock CheckTxnStatus ResolveLock ScanLock ScanLock');
   assert.equal(cluster.calls.at(-1)?.name, 'UpdateGCSafePoint');
   assert.equal(cluster.requests<UpdateGCSafePointRequest>('UpdateGCSafePoint')[0]?.safe_point, LOCK_TS + 1n);
+});
+
+test('a safe point that another client has advanced further is left alone', async () => {
+  const cluster = new ScriptedTikvCluster();
+  cluster.script('UpdateServiceGCSafePoint', new Error('2 UNKNOWN: [PD:gc:ErrDecreasingTxnSafePoint]'));
+  await cluster.client.advanceSafePoint(0);
+  assert.equal(cluster.calls.map(({ name }) => name).join(' '), 'GetMembers Tso UpdateServiceGCSafePoint');
 });

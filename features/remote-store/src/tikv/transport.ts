@@ -1,15 +1,17 @@
 import { readFileSync } from 'node:fs';
-import { type ClientHttp2Session, connect, type IncomingHttpHeaders } from 'node:http2';
-import { requireAddress } from '@rfs/base/address';
-import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
-import type { Clock } from '@rfs/base/env';
-import { connectTcp, connectTls } from '@rfs/base/network';
+import { checkServerIdentity } from 'node:tls';
+import { type Call, type ChannelOptions, Client, credentials } from '@grpc/grpc-js';
+import { isIpAddress, requireAddress } from '@rfs/base/address';
+import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
+import { systemClock } from '@rfs/base/system';
 
 export interface GrpcMethod<Request, Response> {
   /** Such as `/pdpb.PD/GetRegion`. */
   readonly path: string;
   readonly request: Codec<Request>;
   readonly response: Codec<Response>;
+  /** Whether the method is a bidirectional stream. Its first message is then the response, whatever status follows. */
+  readonly isStream?: boolean;
 }
 
 /** Sends one message to `host:port` and receives one. After a rejection, the server may or may not have acted. */
@@ -23,28 +25,37 @@ export interface Transport {
   close(): void;
 }
 
-/** PEM files. They are read for each new connection, so they can be replaced. */
+/** PEM files. They are read again after a failed call, so they can be replaced. */
 export interface TlsPaths {
   readonly ca: string;
   readonly cert: string | undefined;
   readonly key: string | undefined;
 }
 
-/** Before each message are a byte that says whether it is compressed, and its length in 4 bytes. */
-const PREFIX_BYTES = 5;
-const MAX_RESPONSE_BYTES = 256 << 20;
-/** With HTTP/2's default of 64 KB, a page of a scan would take many round trips. */
-const WINDOW_BYTES = 8 << 20;
+const CHANNEL_OPTIONS: ChannelOptions = {
+  'grpc.max_receive_message_length': 256 << 20,
+  // With HTTP/2's default of 64 KB, a page of a scan would take many round trips.
+  'grpc-node.flow_control_window': 8 << 20,
+  'grpc.keepalive_time_ms': 10_000,
+  'grpc.keepalive_timeout_ms': 10_000,
+  // gRPC servers refuse pings between calls, so an idle connection is closed before a firewall forgets it.
+  'grpc.client_idle_timeout_ms': 30_000,
+  // Otherwise a new client would inherit the connection of the one that it replaces.
+  'grpc.use_local_subchannel_pool': 1,
+  'grpc.enable_http_proxy': 0,
+  'grpc.service_config_disable_resolution': 1,
+  'grpc.enable_retries': 0,
+  'grpc.enable_channelz': 0,
+};
 
-/** gRPC (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md), with one connection for each address. */
+/** gRPC, with one connection for each address. */
 export class GrpcTransport implements Transport {
-  private readonly clock: Clock;
   private readonly tls: TlsPaths | undefined;
-  private readonly sessions = new Map<string, ClientHttp2Session>();
+  private readonly clients = new Map<string, Client>();
+  private readonly calls = new Set<Call>();
   private isClosed = false;
 
-  constructor(clock: Clock, tls?: TlsPaths) {
-    this.clock = clock;
+  constructor(tls?: TlsPaths) {
     this.tls = tls;
   }
 
@@ -54,88 +65,49 @@ export class GrpcTransport implements Transport {
     request: Request,
     timeoutMs: number,
   ): Promise<Response> {
-    const session = this.sessionTo(address);
-    // The connection may be silently dead, so the next call opens a new one.
-    const timer = this.clock.setTimer(timeoutMs, () => session.destroy(new Error('the request timed out')));
+    if (this.isClosed) throw new Error('the client is closed');
+    const client = this.clients.get(address) ?? createClient(address, this.tls);
+    this.clients.set(address, client);
+    const encode = (message: Request) => encodeToBytes(method.request, message);
+    const decode = (bytes: Buffer) => method.response.decode(new ByteReader(bytes), bytes.length);
+    const call = client.makeBidiStreamRequest(method.path, encode, decode, {
+      deadline: systemClock.nowMs() + timeoutMs,
+    });
+    this.calls.add(call);
     try {
-      const body = await exchange(session, method.path, frame(method.request, request));
-      if (body.length < PREFIX_BYTES || body[0] !== 0 || body.readUInt32BE(1) !== body.length - PREFIX_BYTES) {
-        throw new Error('the response is not a single uncompressed message');
-      }
-      return method.response.decode(new ByteReader(body, PREFIX_BYTES), body.length);
+      return await new Promise((resolve, reject) => {
+        let response: Response | undefined;
+        call.on('data', method.isStream ? resolve : (message) => (response = message)).on('error', reject);
+        call.on('end', () => (response === undefined ? reject(new Error('there is no response')) : resolve(response)));
+        call.write(request);
+        if (!method.isStream) call.end();
+      });
     } catch (error) {
-      const { message } = ((error as Error).cause ?? error) as Error;
-      throw new Error(`${method.path} at ${address}: ${message}`);
+      // The library would keep a connection that hangs in its handshake or has no stream ids left.
+      if (this.clients.get(address) === client) this.clients.delete(address);
+      client.close();
+      throw new Error(`${method.path} at ${address}: ${(error as Error).message}`);
     } finally {
-      timer.cancel();
+      this.calls.delete(call.end());
     }
   }
 
   close(): void {
     this.isClosed = true;
-    for (const session of this.sessions.values()) session.destroy();
-  }
-
-  private sessionTo(address: string): ClientHttp2Session {
-    if (this.isClosed) throw new Error('the client is closed');
-    const known = this.sessions.get(address);
-    if (known !== undefined && !known.closed && !known.destroyed) return known;
-    const { tls } = this;
-    const read = (path: string | undefined) => (path === undefined ? undefined : readFileSync(path));
-    const session = connect(`${tls ? 'https' : 'http'}://${address}`, {
-      settings: { initialWindowSize: WINDOW_BYTES },
-      createConnection: () => {
-        const target = requireAddress(address);
-        if (tls === undefined) return connectTcp(target);
-        return connectTls(target, {
-          ca: read(tls.ca),
-          cert: read(tls.cert),
-          key: read(tls.key),
-          ALPNProtocols: ['h2'],
-        });
-      },
-    });
-    session.once('connect', () => session.destroyed || session.setLocalWindowSize(WINDOW_BYTES));
-    // The session's streams get the same error.
-    session.on('error', () => undefined);
-    this.sessions.set(address, session);
-    return session;
+    for (const call of this.calls) call.cancel();
+    for (const client of this.clients.values()) client.close();
   }
 }
 
-function frame<Request>(codec: Codec<Request>, request: Request): Buffer {
-  const writer = new ByteWriter(256);
-  writer.bytes(new Uint8Array(PREFIX_BYTES));
-  codec.encode(writer, request);
-  const bytes = writer.copy();
-  bytes.writeUInt32BE(bytes.length - PREFIX_BYTES, 1);
-  return bytes;
-}
-
-function exchange(session: ClientHttp2Session, path: string, request: Buffer): Promise<Buffer> {
-  return new Promise((resolve, reject) => {
-    const stream = session.request({
-      ':method': 'POST',
-      ':path': path,
-      'content-type': 'application/grpc',
-      te: 'trailers',
-    });
-    const pieces: Buffer[] = [];
-    let bytes = 0;
-    // An error may have its status in the headers.
-    let ending: IncomingHttpHeaders = {};
-    for (const event of ['response', 'trailers']) stream.on(event, (headers) => (ending = headers));
-    stream.on('data', (piece: Buffer) => {
-      bytes += piece.length;
-      if (bytes <= MAX_RESPONSE_BYTES) pieces.push(piece);
-      else stream.destroy(new Error(`the response is larger than ${MAX_RESPONSE_BYTES} bytes`));
-    });
-    stream.on('error', reject);
-    stream.on('close', () => {
-      const { 'grpc-status': status, 'grpc-message': message = '' } = ending;
-      if (status === '0') resolve(Buffer.concat(pieces, bytes));
-      else reject(new Error(status === undefined ? 'the connection was closed' : `gRPC status ${status} ${message}`));
-    });
-    stream.end(request);
+function createClient(address: string, tls: TlsPaths | undefined): Client {
+  const target = `dns:${address}`;
+  if (tls === undefined) return new Client(target, credentials.createInsecure(), CHANNEL_OPTIONS);
+  const { host } = requireAddress(address);
+  const [ca, key, cert] = [tls.ca, tls.key, tls.cert].map((path) => (path === undefined ? null : readFileSync(path)));
+  const secure = credentials.createSsl(ca, key, cert, {
+    checkServerIdentity: (_, peer) => checkServerIdentity(host, peer),
   });
+  // The library would send an IP address for SNI, which RFC 6066 and Node.js forbid.
+  const serverName = isIpAddress(host) ? 'tikv.invalid' : host;
+  return new Client(target, secure, { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': serverName });
 }
