@@ -1,5 +1,5 @@
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import { FailureError } from '@rfs/base/failure';
-import { GrpcStatus } from './grpc-status.js';
 
 /** A request that cannot be served, with the gRPC status that the client gets. */
 export class FlightRefusal extends Error {
@@ -57,4 +57,13 @@ export function toGrpcStatus(error: unknown): {
     details: error instanceof Error ? error.message : String(error),
     expected: false,
   };
+}
+
+/** gRPC's clients refuse long trailers (8 KB by default), and a character can take 9 bytes in them. */
+const MAX_DETAILS_CHARS = 800;
+
+/** The part of a message that fits into a gRPC status. */
+export function truncateStatusDetails(details: string): string {
+  // Half of a surrogate pair cannot be encoded, and a buffer replaces it.
+  return Buffer.from(details.slice(0, MAX_DETAILS_CHARS)).toString();
 }

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import { tableFromArrays } from 'apache-arrow';
 import { Message } from 'apache-arrow/fb/message';
 import { RecordBatch } from 'apache-arrow/fb/record-batch';
 import { ByteBuffer } from 'flatbuffers';
-import { GrpcStatus } from '../grpc-status.js';
 import { decodeBatches } from './decode.js';
 import { encodeBatches } from './encode.js';
 import type { ArrowMessage } from './messages.js';

@@ -1,10 +1,10 @@
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import { ByteWriter } from '@rfs/base/bytes';
 import { Message } from 'apache-arrow/fb/message';
 import { MessageHeader } from 'apache-arrow/fb/message-header';
 import { ByteBuffer } from 'flatbuffers';
 import type { ByteSource } from '../byte-source.js';
 import { FlightRefusal, invalidRequestRefusal } from '../errors.js';
-import { GrpcStatus } from '../grpc-status.js';
 import { encodeFlightData } from './flight-data.js';
 
 /** Each message is preceded by this marker and by the length of its metadata, 4 bytes each. */
@@ -27,11 +27,11 @@ export interface ArrowMessage {
 
 /**
  * Reads messages of Arrow's IPC stream format, up to the marker of its end. The bodies are not decoded.
- * @param reuse whether to reuse the buffer of message n for message n + 2. Allocating a buffer per message would take
+ * @param reuse whether to reuse the buffer of a message for the next one. Allocating a buffer per message would take
  * as long as copying the data.
  */
 export async function* readIpcMessages(source: ByteSource, reuse = false): AsyncGenerator<ArrowMessage, void> {
-  let [writer, other] = [new ByteWriter(0), new ByteWriter(0)];
+  const shared = new ByteWriter(0);
   const prefix = new Uint8Array(PREFIX_BYTES);
   const view = new DataView(prefix.buffer);
   for (;;) {
@@ -45,8 +45,7 @@ export async function* readIpcMessages(source: ByteSource, reuse = false): Async
     const metadata = new Uint8Array(length);
     if ((await source.fill(metadata)) < length) throw malformedIpcRefusal('it ends within the metadata of a message');
     const { kind, bodyBytes } = parseMessageHeader(metadata);
-    [writer, other] = [reuse ? other : new ByteWriter(0), writer];
-    const { message, body } = encodeFlightData(writer, metadata, bodyBytes);
+    const { message, body } = encodeFlightData(reuse ? shared : new ByteWriter(0), metadata, bodyBytes);
     if ((await source.fill(body)) < bodyBytes) throw malformedIpcRefusal('it ends within a message');
     yield { kind, metadata, body, data: message };
   }

@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http2';
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import { authorizationHeaderCredentials, type ClaimedUser, parseClaimedUser } from '@rfs/protocol/http';
 import { FlightRefusal } from '../errors.js';
-import { GrpcStatus } from '../grpc-status.js';
 
 /** Who makes a request. The namenode checks whether `realUser` may act for `user`. */
 export interface FlightUser extends ClaimedUser {

@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders } from 'node:http2';
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import type { Address } from '@rfs/base/config';
 import { describeFetchError, type HttpClient, parseRemoteException } from '@rfs/client/http';
 import type { TokenResponse } from '@rfs/protocol/http';
 import { FlightRefusal } from '../errors.js';
-import { GrpcStatus } from '../grpc-status.js';
 import { credentialOf, headerValueOf } from './headers.js';
 
 /** Checks the credential of a call, and returns the headers for its worker. Throws FlightRefusal. */

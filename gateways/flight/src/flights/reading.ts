@@ -39,7 +39,7 @@ export async function findTable({ files, engine }: TableReadContext, request: Ta
 }
 
 /**
- * The rows of a part of a file. The first message is the schema. The data of message n is valid until message n + 2 is
+ * The rows of a part of a file. The first message is the schema. The data of a message is valid until the next one is
  * requested.
  */
 export async function* readFilePart(

@@ -1,3 +1,4 @@
+import { setDefaultHighWaterMark } from 'node:stream';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
@@ -51,6 +52,8 @@ function serve(start: WorkerStartMessage): void {
   process.on('disconnect', () => server.close());
 }
 
+// Otherwise gRPC would read 16 messages of an upload ahead, whatever their size.
+setDefaultHighWaterMark(true, 0);
 // Ctrl-C in a terminal also signals this process. Ignore it: the proxy stops its workers.
 process.on('SIGINT', () => undefined);
 process.once('message', (start) => serve(start as WorkerStartMessage));

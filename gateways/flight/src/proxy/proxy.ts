@@ -1,13 +1,14 @@
 import type { ClientHttp2Stream, IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import { acceptedConnections } from '@rfs/base/connections';
 import type { Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { destroyOnDeadPeer } from '@rfs/base/network';
 import { type CallAuthenticator, type CallerAuthSettings, callerOf } from '../authentication/index.js';
-import { toGrpcStatus } from '../errors.js';
-import { beginResponse, endResponse, GrpcServer, statusTrailers } from '../grpc/index.js';
-import { GrpcStatus } from '../grpc-status.js';
+import { invalidRequestRefusal, toGrpcStatus } from '../errors.js';
+import { ProxyHttp2Server } from './http2-server.js';
+import { beginResponse, endResponse, statusTrailers } from './response.js';
 import { type QueuedRequest, WorkerPool } from './worker-pool.js';
 import { OUT_OF_MEMORY_SIGNAL, WORKER_RSS_TRAILER, type WorkerOptions, WorkerProcess } from './worker-process.js';
 
@@ -30,19 +31,23 @@ const HARMLESS: readonly number[] = [GrpcStatus.OK, GrpcStatus.NOT_FOUND, GrpcSt
 
 /**
  * Accepts Flight calls, and has each one served by a worker process of its own. It decodes nothing itself. So whatever
- * a request or a file does to a decoder (a panic, a loop, too much memory) fails only this request.
+ * a request or a file does to a decoder (a panic, a loop, too much memory) fails only this request. For the same
+ * reason it relays the bytes of HTTP/2 streams: a gRPC server would hold whole messages in this shared process.
  */
 export class FlightProxy {
   private readonly pool: WorkerPool<WorkerProcess>;
-  private readonly server: GrpcServer;
+  private readonly server: ProxyHttp2Server;
 
   constructor(options: FlightProxyOptions) {
     this.pool = new WorkerPool(options.workerCount, () => new WorkerProcess(options), options.clock);
-    this.server = new GrpcServer(async (stream, given) => {
+    this.server = new ProxyHttp2Server(async (stream, given) => {
       try {
         const headers = options.identify === undefined ? given : await options.identify(given);
         if (stream.destroyed) return;
         const { user, realUser } = callerOf(headers, options.callers);
+        // The worker's gRPC library would log such a header, and serve the call without it.
+        const invalid = FORWARDED.find((name) => /[^ -~]/.test(String(headers[name])));
+        if (invalid !== undefined) throw invalidRequestRefusal(`The header ${invalid} must be printable ASCII`);
         if (stream.session !== undefined) acceptedConnections.logIn(stream.session, realUser ?? user);
         this.pool.enqueue(new ProxiedCall(options, this.pool, realUser ?? user, stream, headers));
       } catch (error) {
@@ -54,7 +59,7 @@ export class FlightProxy {
 
   /** Serves a connection that another process has accepted. */
   accept(socket: Socket): void {
-    this.server.acceptAnonymous(destroyOnDeadPeer(socket));
+    this.server.accept(destroyOnDeadPeer(socket));
   }
 
   close(): void {
@@ -95,14 +100,22 @@ class ProxiedCall implements QueuedRequest<WorkerProcess> {
   run(worker: WorkerProcess): void {
     const { client, headers } = this;
     const forwarded = Object.entries(headers).filter(([name]) => FORWARDED.includes(name));
-    const stream = worker.session.request({ ...Object.fromEntries(forwarded), ':method': 'POST' });
+    const stream = worker.session.request({
+      ...Object.fromEntries(forwarded),
+      ':method': 'POST',
+      'content-type': 'application/grpc',
+    });
     this.running = { worker, stream };
     const onProgress = (): void => {
       this.progressMs = this.options.clock.monotonicMs();
     };
     onProgress();
     let trailers: IncomingHttpHeaders | undefined;
-    stream.on('response', (answer) => beginResponse(client, answer));
+    stream.on('response', ({ ':status': _, ...response }) => {
+      // A response without messages has its status in the headers.
+      if ('grpc-status' in response) trailers = response;
+      else beginResponse(client, response);
+    });
     stream.on('trailers', (all) => {
       trailers = all;
     });

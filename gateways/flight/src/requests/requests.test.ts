@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GrpcStatus } from '../grpc-status.js';
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import { parseTicket } from './requests.js';
 
 test('the range of a ticket has two numbers, and anything else is an invalid argument', () => {

@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { Metadata, type Server, ServerCredentials } from '@grpc/grpc-js';
 import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
@@ -10,7 +11,7 @@ import {
   type FlightUser,
   handshakeResponseHeader,
 } from '../authentication/index.js';
-import { invalidRequestRefusal, toGrpcStatus } from '../errors.js';
+import { invalidRequestRefusal, toGrpcStatus, truncateStatusDetails } from '../errors.js';
 import {
   DatanodeFlightLocator,
   type FlightPlanningContext,
@@ -32,7 +33,6 @@ import {
   SchemaResult,
   Ticket,
 } from '../generated/flight.js';
-import { type GrpcCall, type GrpcMethod, GrpcServer, grpcHandler } from '../grpc/index.js';
 import {
   isNamespaceTablePath,
   listNamespaceTables,
@@ -48,6 +48,7 @@ import { FilterEngine } from '../selection/index.js';
 import type { UserDfsClient } from '../tables/index.js';
 import { writeUploadedTable } from '../writing/index.js';
 import { listActions, runAction } from './actions.js';
+import { createGrpcServer, type GrpcCall, type GrpcMethod } from './grpc.js';
 
 /** The file system as a user sees it. */
 interface Access {
@@ -81,21 +82,15 @@ export interface FlightServerOptions {
   readonly log: Logger;
 }
 
-/**
- * The longest message of a client. gRPC needs a whole message in memory, and a record batch is one message. pyarrow's
- * `write_table` makes smaller ones with `max_chunksize`.
- */
-const MAX_RECEIVED_BYTES = 256 * 1024 * 1024;
-
-const NO_MESSAGES: readonly Uint8Array[] = [];
-const SERVICE = '/arrow.flight.protocol.FlightService/';
+const NO_MESSAGES: readonly Buffer[] = [];
+const SERVICE = 'arrow.flight.protocol.FlightService';
 
 /** Serves Arrow Flight requests. It runs in a worker process, to which `FlightProxy` sends one request at a time. */
 export class FlightServer {
   private readonly options: FlightServerOptions;
   private readonly locations: DatanodeFlightLocator;
   private readonly engine: FilterEngine;
-  private readonly server: GrpcServer;
+  private readonly server: Server;
 
   constructor(options: FlightServerOptions) {
     this.options = options;
@@ -113,48 +108,43 @@ export class FlightServer {
         for (const action of listActions()) yield encodeToBytes(ActionType, action);
       },
     };
-    this.server = new GrpcServer(
-      grpcHandler({
-        methods: Object.fromEntries(Object.entries(methods).map(([name, method]) => [SERVICE + name, method])),
-        refusalOf: (error, path) => {
-          const { code, details, expected } = toGrpcStatus(error);
-          if (!expected) options.log.error('a Flight request failed', { path, error });
-          return { code, details };
-        },
-        maxReceivedBytes: MAX_RECEIVED_BYTES,
-      }),
-    );
+    this.server = createGrpcServer(SERVICE, methods, (error, path) => {
+      const { code, details, expected } = toGrpcStatus(error);
+      if (!expected) options.log.error('a Flight request failed', { path, error });
+      return { code, details: truncateStatusDetails(details) };
+    });
   }
 
-  /** Serves a connection. */
+  /** Serves the connection to the proxy. */
   accept(socket: Socket): void {
-    this.server.accept(socket);
+    this.server.createConnectionInjector(ServerCredentials.createInsecure()).injectConnection(socket);
   }
 
   close(): void {
-    this.server.close();
+    this.server.forceShutdown();
   }
 
-  private async *handshake({ headers, answer, requests }: GrpcCall): AsyncGenerator<Uint8Array, void> {
-    answer.authorization = handshakeResponseHeader(headers, this.options.callers);
+  private async *handshake({ stream, headers, requests }: GrpcCall): AsyncGenerator<Buffer, void> {
+    const authorization = handshakeResponseHeader(headers, this.options.callers);
+    stream.sendMetadata(Metadata.fromHttp2Headers({ authorization }));
     for await (const _ of requests);
     yield* NO_MESSAGES;
   }
 
   private async *asUser(
     { headers, trailers }: GrpcCall,
-    answer: (context: Context) => AsyncIterable<Uint8Array>,
-  ): AsyncGenerator<Uint8Array, void> {
+    answer: (context: Context) => AsyncIterable<Buffer>,
+  ): AsyncGenerator<Buffer, void> {
     const { release, ...access } = this.options.acquire(callerOf(headers, this.options.callers));
     try {
       yield* answer({ ...access, locations: this.locations, engine: this.engine });
     } finally {
-      trailers[WORKER_RSS_TRAILER] = String(process.memoryUsage.rss());
+      trailers.set(WORKER_RSS_TRAILER, String(process.memoryUsage.rss()));
       release();
     }
   }
 
-  private async *list(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
+  private async *list(call: GrpcCall, context: Context): AsyncGenerator<Buffer, void> {
     const { expression } = await requestOf(call, Criteria);
     const directory = toAbsolutePath(new TextDecoder().decode(expression));
     const skipped = (path: string, error: unknown): void =>
@@ -165,7 +155,7 @@ export class FlightServer {
     for await (const flight of flights) yield encodeToBytes(FlightInfo, flight);
   }
 
-  private async *plan(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
+  private async *plan(call: GrpcCall, context: Context): AsyncGenerator<Buffer, void> {
     const descriptor = await requestOf(call, FlightDescriptor);
     const request = parseFlightDescriptor(descriptor);
     const info = isNamespaceTablePath(request.path)
@@ -174,13 +164,13 @@ export class FlightServer {
     yield encodeToBytes(FlightInfo, info);
   }
 
-  private async *put({ requests }: GrpcCall, { files }: Context): AsyncGenerator<Uint8Array, void> {
+  private async *put({ requests }: GrpcCall, { files }: Context): AsyncGenerator<Buffer, void> {
     await writeUploadedTable(files, this.options.random, decodedAll(requests));
     yield* NO_MESSAGES;
   }
 }
 
-async function* readSchema(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
+async function* readSchema(call: GrpcCall, context: Context): AsyncGenerator<Buffer, void> {
   const request = parseFlightDescriptor(await requestOf(call, FlightDescriptor));
   if (isNamespaceTablePath(request.path)) {
     yield encodeToBytes(SchemaResult, { schema: await namespaceTableSchema(context, request) });
@@ -192,7 +182,7 @@ async function* readSchema(call: GrpcCall, context: Context): AsyncGenerator<Uin
   });
 }
 
-async function* readRows(call: GrpcCall, context: Context): AsyncGenerator<Uint8Array, void> {
+async function* readRows(call: GrpcCall, context: Context): AsyncGenerator<Buffer, void> {
   const { ticket } = await requestOf(call, Ticket);
   const request = parseTicket(ticket);
   let messages: ReturnType<typeof readFilePart>;
@@ -202,7 +192,7 @@ async function* readRows(call: GrpcCall, context: Context): AsyncGenerator<Uint8
   for await (const { data } of messages) yield data;
 }
 
-async function* act(call: GrpcCall, { files }: Context): AsyncGenerator<Uint8Array, void> {
+async function* act(call: GrpcCall, { files }: Context): AsyncGenerator<Buffer, void> {
   yield encodeToBytes(Result, { body: await runAction(files, await requestOf(call, Action)) });
 }
 

@@ -1,8 +1,8 @@
+import { status as GrpcStatus } from '@grpc/grpc-js';
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, DfsClient, DfsInputStream, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
 import { FlightRefusal, invalidRequestRefusal, unsupportedRequestRefusal } from '../errors.js';
-import { GrpcStatus } from '../grpc-status.js';
 import { inferPartitionType, type PartitionValue, parsePartitionDirectories } from './partitions.js';
 import { rejectInsideUnsupportedTable, rejectTableFormatMetadata } from './table-formats.js';
 

@@ -1,5 +1,6 @@
 import type { OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
-import type { GrpcStatus } from '../grpc-status.js';
+import type { status as GrpcStatus } from '@grpc/grpc-js';
+import { truncateStatusDetails } from '../errors.js';
 
 /** Sends the headers of a response, unless they have been sent or the client has gone. */
 export function beginResponse(stream: ServerHttp2Stream, headers: OutgoingHttpHeaders = {}): void {
@@ -17,12 +18,7 @@ export function endResponse(stream: ServerHttp2Stream, trailers: OutgoingHttpHea
   stream.resume();
 }
 
-/** gRPC's clients refuse long trailers (8 KB by default), and a character can take 9 bytes in them. */
-const MAX_DETAILS_CHARS = 800;
-
 /** The trailers that tell a client how its call has ended. */
 export function statusTrailers(code: GrpcStatus, details: string): OutgoingHttpHeaders {
-  // Half of a surrogate pair cannot be encoded, and a buffer replaces it.
-  const message = encodeURI(Buffer.from(details.slice(0, MAX_DETAILS_CHARS)).toString());
-  return { 'grpc-status': String(code), 'grpc-message': message };
+  return { 'grpc-status': String(code), 'grpc-message': encodeURI(truncateStatusDetails(details)) };
 }

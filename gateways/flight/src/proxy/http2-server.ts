@@ -10,7 +10,7 @@ import { stripIpv4MappedPrefix } from '@rfs/base/address';
 import { acceptedConnections } from '@rfs/base/connections';
 
 /** Serves one call. */
-export type StreamHandler = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
+type StreamHandler = (stream: ServerHttp2Stream, headers: IncomingHttpHeaders) => void;
 
 /** The HTTP/2 flow-control windows, per call and per connection. */
 const CALL_WINDOW_BYTES = 1 << 20;
@@ -21,8 +21,8 @@ const CONNECTION_WINDOW_BYTES = 8 << 20;
  */
 const IDLE_MS = 600_000;
 
-/** A server for HTTP/2 without encryption, which gRPC runs on. */
-export class GrpcServer {
+/** The HTTP/2 server that clients connect to. TLS ends before it. */
+export class ProxyHttp2Server {
   private readonly server: Http2Server = createServer({ settings: { initialWindowSize: CALL_WINDOW_BYTES } });
   private readonly sessions = new Set<ServerHttp2Session>();
 
@@ -51,20 +51,12 @@ export class GrpcServer {
     });
   }
 
-  /** Serves a connection that another process has accepted. */
+  /** Serves a connection, which counts as anonymous until its session has authenticated. */
   accept(socket: Socket): void {
-    this.server.emit('connection', socket);
-  }
-
-  /**
-   * Like `accept`, for a connection from an external client. The connection counts as anonymous until its session has
-   * authenticated.
-   */
-  acceptAnonymous(socket: Socket): void {
     const count = (session: ServerHttp2Session): void =>
       acceptedConnections.add(session, stripIpv4MappedPrefix(socket.remoteAddress), () => socket.destroy());
     this.server.once('session', count);
-    this.accept(socket);
+    this.server.emit('connection', socket);
     this.server.off('session', count);
   }
 
