@@ -123,5 +123,5 @@ test('with TLS, both sides need a certificate of the CA, and the files can be re
   await assert.rejects(getMembers(transport, standIn.pd), /certificate/);
   cpSync(good, other, { recursive: true });
   assert.ok((await getMembers(transport, standIn.pd)).leader);
-  await assert.rejects(getMembers(transport, standIn.pd.replace('127.0.0.1', '[::ffff:127.0.0.1]')), /does not match/);
+  await assert.rejects(getMembers(transport, standIn.pd.replace('127.0.0.1', '0.0.0.0')), /does not match/);
 });
