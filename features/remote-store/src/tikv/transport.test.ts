@@ -62,7 +62,8 @@ test('a compressed response is accepted', async (t) => {
 test('a connection that has no stream ids left, or hangs, is replaced', async (t) => {
   const { call, connects } = await start(t);
   await call(send(MESSAGE));
-  connects.calls[0]!.result!.setNextStreamID(2 ** 31 - 1);
+  const session = connects.calls[0]!.result as http2.ClientHttp2Session & { setNextStreamID(id: number): void };
+  session.setNextStreamID(2 ** 31 - 1);
   await call(send(MESSAGE));
   await assert.rejects(call(send(MESSAGE)), /stream ID/);
   assert.deepEqual(await call(send(MESSAGE)), STORE);

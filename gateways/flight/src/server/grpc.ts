@@ -1,5 +1,4 @@
 import type { IncomingHttpHeaders } from 'node:http2';
-import { setImmediate } from 'node:timers/promises';
 import { Metadata, Server, type ServerDuplexStream, type StatusObject } from '@grpc/grpc-js';
 
 type Stream = ServerDuplexStream<Buffer, Buffer>;
@@ -65,7 +64,6 @@ async function serve(stream: Stream, method: GrpcMethod, statusOf: ErrorMapper):
 async function* readRequests(stream: Stream): AsyncGenerator<Buffer, void> {
   // The stream must stay open for the response.
   yield* stream.iterator({ destroyOnReturn: false });
-  // The library reports a broken connection as the end of the messages, and only then as a cancellation.
-  await setImmediate();
+  // The library reports a broken connection as a normal end of the messages too.
   if (stream.cancelled) throw new Error('the call was cancelled');
 }

@@ -193,14 +193,10 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'features/ranger/src/sources/files.ts', kinds: ['fs'], reason: 'reads the file with policies' },
   {
     path: 'features/remote-store/src/tikv/transport.ts',
-    kinds: ['connection'],
-    reason: 'HTTP/2 on a socket of the connection layer',
+    kinds: ['fs', 'net'],
+    reason: 'reads and checks certificates',
   },
-  {
-    path: 'features/remote-store/src/tikv/',
-    kinds: ['fs', 'concat'],
-    reason: 'reads certificates, and whole messages',
-  },
+  { path: 'features/remote-store/src/tikv/pd.ts', kinds: ['error text'], reason: "PD's errors have no specific codes" },
   { path: 'datanode/src/store/disk/local-file-system.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
   { path: 'datanode/src/store/disk/disk-file.ts', kinds: ['fs'], reason: 'an open file of a volume' },
   { path: 'datanode/src/store/disk/portable-calls.ts', kinds: ['fs'], reason: 'stands in for the native addon' },
