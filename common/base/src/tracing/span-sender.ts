@@ -1,139 +1,154 @@
 import type { ClientRequest } from 'node:http';
-import type { Clock } from '../env/index.js';
+import type { Attributes } from '@opentelemetry/api';
+import type { Resource } from '@opentelemetry/resources';
+import type { BatchSpanProcessor, ReadableSpan, SpanExporter } from '@opentelemetry/sdk-trace';
+import { type Clock, pause } from '../env/index.js';
 import { httpRequest } from '../network/index.js';
-import { encodeOtlpExportRequest, type OtlpResource } from './otlp.js';
+import { nativePackageRequire } from '../system/index.js';
 import type { Span } from './span.js';
 import type { SpanReceiver } from './tracer.js';
 
 export interface SpanSenderOptions {
   /** The address to which traces are posted. */
   readonly url: URL;
-  readonly resource: OtlpResource;
+  /** Describes this process (semantic conventions of OpenTelemetry for resources). */
+  readonly resource: Attributes;
   readonly clock: Clock;
   /** Called when the collector stops taking spans, and when it takes them again. */
   readonly report: (message: string, facts: Readonly<Record<string, unknown>>) => void;
 }
 
-/** Finished spans wait this long for others, so that they are sent together. */
-const GATHER_MS = 1000;
-const BATCH_SPANS = 512;
-/** The maximum number of spans buffered while the collector accepts none. Additional spans are dropped. */
-const MAX_SPANS = 8192;
-const RETRY_MS = 5000;
+/** Spans that do not fit into the queue are dropped. */
+const BATCHING = { scheduledDelayMillis: 1000, maxExportBatchSize: 512, maxQueueSize: 8192 };
+/** Two attempts and the delay between them fit into the 30 s that the batch processor allows for an export. */
 const RESPONSE_TIMEOUT_MS = 10_000;
+const RETRY_DELAY_MS = 5000;
 /** How long the process waits for the collector before it exits. */
-const LAST_MS = 1000;
+const CLOSE_TIMEOUT_MS = 1000;
 /** The wall clock has whole ms. When it differs by more than this from the expected time, somebody has set it. */
 const CLOCK_STEP_MS = 2;
+const SCOPE = { name: 'rfs' };
+
+/** PERF: the packages are not bundled, so a process without tracing does not even parse them. */
+function loadOpenTelemetry() {
+  const require = nativePackageRequire();
+  return {
+    api: require('@opentelemetry/api') as typeof import('@opentelemetry/api'),
+    core: require('@opentelemetry/core') as typeof import('@opentelemetry/core'),
+    otlp: require('@opentelemetry/otlp-transformer') as typeof import('@opentelemetry/otlp-transformer'),
+    resources: require('@opentelemetry/resources') as typeof import('@opentelemetry/resources'),
+    sdk: require('@opentelemetry/sdk-trace') as typeof import('@opentelemetry/sdk-trace'),
+  };
+}
 
 /**
- * Sends spans in batches to an OpenTelemetry collector, with OTLP over HTTP. No call waits for it. While the collector
- * is slow or unavailable, spans wait in limited memory.
+ * Sends spans to a collector with OTLP over HTTP. No call waits for it. OpenTelemetry's SDK queues, batches and encodes
+ * the spans. Its HTTP transport is not used, because it has no deadline for a response and cannot be cancelled.
  */
 export class SpanSender implements SpanReceiver {
+  private readonly otel = loadOpenTelemetry();
   private readonly options: SpanSenderOptions;
-  private spans: Span[] = [];
-  private lost = 0;
-  /** Runs while there are spans. */
-  private work: Promise<void> | undefined;
-  private endPause: (() => void) | undefined;
-  private request: ClientRequest | undefined;
-  private failing = false;
-  private closing = false;
+  private readonly resource: Resource;
+  private readonly processor: BatchSpanProcessor;
+  private readonly requests = new Set<ClientRequest>();
+  private readonly closing = new AbortController();
+  private lastExport: Promise<void> | undefined;
+  private isFailing = false;
   /** The wall clock at monotonic time 0. */
   private epochMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: SpanSenderOptions) {
+    const { core, resources, sdk } = this.otel;
+    const exporter: SpanExporter = {
+      export: (spans, done) => {
+        // `send` reports failures itself. The processor would only abandon its shutdown after one.
+        this.lastExport = this.send(spans).then(() => done({ code: core.ExportResultCode.SUCCESS }));
+      },
+      shutdown: async () => undefined,
+    };
     this.options = options;
+    this.resource = resources.resourceFromAttributes(options.resource);
+    this.processor = new sdk.BatchSpanProcessor({ exporter, ...BATCHING });
   }
 
   add(span: Span): void {
+    const { api, core } = this.otel;
+    const { traceId, parentId, startMs, endMs = startMs, error } = span;
+    const contextOf = (spanId: string) => ({ traceId, spanId, traceFlags: api.TraceFlags.SAMPLED });
     this.readClock();
-    if (this.spans.length >= MAX_SPANS) {
-      this.lost++;
-      return;
-    }
-    this.spans.push(span);
-    if (this.spans.length === BATCH_SPANS && !this.failing) this.endPause?.();
-    this.work ??= this.sendAll();
+    this.processor.onEnd({
+      name: span.name,
+      kind: span.kind,
+      spanContext: () => contextOf(span.spanId),
+      startTime: core.millisToHrTime(this.epochMs + startMs),
+      endTime: core.millisToHrTime(this.epochMs + endMs),
+      duration: core.millisToHrTime(endMs - startMs),
+      status:
+        error === undefined ? { code: api.SpanStatusCode.UNSET } : { code: api.SpanStatusCode.ERROR, message: error },
+      attributes: span.attributes,
+      resource: this.resource,
+      instrumentationScope: SCOPE,
+      ended: true,
+      links: [],
+      events: [],
+      droppedAttributesCount: 0,
+      droppedEventsCount: 0,
+      droppedLinksCount: 0,
+      ...(parentId === undefined ? {} : { parentSpanContext: contextOf(parentId) }),
+    });
   }
 
   /** Sends the spans that are left, as far as the collector takes them in a moment. */
   async close(): Promise<void> {
-    this.closing = true;
-    this.endPause?.();
-    const limit = this.options.clock.setTimer(LAST_MS, () => this.request?.destroy());
-    await this.work;
+    this.closing.abort();
+    const limit = this.options.clock.setTimer(CLOSE_TIMEOUT_MS, () => {
+      for (const request of this.requests) request.destroy();
+    });
+    // The processor does not wait for an export that has already begun.
+    await Promise.all([this.lastExport, this.processor.shutdown()]);
     limit.cancel();
   }
 
-  private async sendAll(): Promise<void> {
-    await this.pause(GATHER_MS);
-    while (this.spans.length > 0) {
-      const batch = this.spans.splice(0, BATCH_SPANS);
-      const response = await this.post(encodeOtlpExportRequest(this.options.resource, batch, this.epochMs));
-      const taken = typeof response === 'number' && response < 300;
-      this.report(taken, response);
-      if (!taken && isRetriable(response)) {
-        const room = Math.min(batch.length, MAX_SPANS - this.spans.length);
-        this.spans = [...batch.slice(0, room), ...this.spans];
-        this.lost += batch.length - room;
-        if (this.closing) break;
-        await this.pause(RETRY_MS);
-        continue;
-      }
-      if (!taken) this.lost += batch.length;
-      if (this.spans.length < BATCH_SPANS) await this.pause(GATHER_MS);
-    }
-    this.work = undefined;
+  /** Posts a batch, and once more after a temporary failure. */
+  private async send(spans: ReadableSpan[]): Promise<void> {
+    const body = this.otel.otlp.JsonTraceSerializer.serializeRequest(spans);
+    const response = await this.post(body);
+    this.report(response);
+    if (!isRetriable(response) || this.closing.signal.aborted) return;
+    await pause(this.options.clock, RETRY_DELAY_MS, this.closing.signal);
+    this.report(await this.post(body));
   }
 
   /** Resolves to the status of the response, or to the reason why there is none. */
-  private post(body: string): Promise<number | Error> {
+  private post(body: Uint8Array | undefined): Promise<number | Error> {
     const { url, clock } = this.options;
     return new Promise((resolve) => {
-      const headers = { 'Content-Type': 'application/json', 'Content-Length': Buffer.byteLength(body) };
-      const request = httpRequest(url, { method: 'POST', headers }).once('response', (response) => {
-        response.resume();
-        response.on('error', finish);
-        response.on('end', () => finish(response.statusCode ?? 0));
-      });
+      const request = httpRequest(url, { method: 'POST', headers: { 'Content-Type': 'application/json' } });
       // The timeout covers the whole response, because a collector could trickle bytes indefinitely.
       const limit = clock.setTimer(RESPONSE_TIMEOUT_MS, () => request.destroy(new Error('the request timed out')));
       const finish = (response: number | Error): void => {
         limit.cancel();
+        this.requests.delete(request);
         resolve(response);
       };
-      request.on('error', finish);
-      request.end(body);
-      this.request = request;
+      request.once('response', (response) => {
+        response.resume().on('error', finish);
+        response.on('end', () => finish(response.statusCode ?? 0));
+      });
+      this.requests.add(request);
+      request.on('error', finish).end(body);
     });
   }
 
   /** Reports only changes, so that a collector that is unavailable does not fill the log. */
-  private report(taken: boolean, response: number | Error): void {
-    if (taken !== this.failing) return;
-    this.failing = !taken;
+  private report(response: number | Error): void {
+    const hasFailed = response instanceof Error || response >= 300;
+    if (hasFailed === this.isFailing) return;
+    this.isFailing = hasFailed;
     const { report, url } = this.options;
-    if (taken) report('traces are sent again', { lost: this.lost });
-    else
-      report('traces cannot be sent', {
-        url: url.href,
-        reason: response instanceof Error ? response.message : response,
-      });
-    this.lost = 0;
-  }
-
-  private async pause(ms: number): Promise<void> {
-    if (this.closing) return;
-    await new Promise<void>((resolve) => {
-      const timer = this.options.clock.setTimer(ms, resolve);
-      this.endPause = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
-    this.endPause = undefined;
+    const reason = response instanceof Error ? response.message : response;
+    if (hasFailed) report('traces cannot be sent', { url: url.href, reason });
+    else report('traces are sent again', {});
   }
 
   /** The wall clock drops the fraction of a ms. So the largest difference between both clocks is the best one. */

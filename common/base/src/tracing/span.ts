@@ -2,13 +2,13 @@ import type { Random } from '../env/index.js';
 import { uint32ToHex } from './hex.js';
 import { formatTraceParent, type TraceParent } from './trace-parent.js';
 
-/** The numbers of OTLP's SpanKind. */
+/** The numbers of SpanKind in OpenTelemetry's API. */
 export const SpanKind = {
-  INTERNAL: 1,
+  INTERNAL: 0,
   /** Work for a request that came over the network. */
-  SERVER: 2,
+  SERVER: 1,
   /** A request to another process, with the time until its response. */
-  CLIENT: 3,
+  CLIENT: 2,
 } as const;
 export type SpanKind = (typeof SpanKind)[keyof typeof SpanKind];
 
@@ -36,23 +36,23 @@ export class Span implements TraceParent {
   endMs: number | undefined;
   /** Why the work failed. */
   error: string | undefined;
-  readonly attributes: [name: string, value: string | number][] = [];
-  private readonly home: SpanTracer;
+  readonly attributes: Record<string, string | number> = {};
+  private readonly tracer: SpanTracer;
 
   /** @param parent the other span, or only the id of a new trace */
   constructor(
-    home: SpanTracer,
+    tracer: SpanTracer,
     parent: Pick<TraceParent, 'traceId' | 'sampled'> & Partial<TraceParent>,
     name: string,
     kind: SpanKind,
-    startMs = home.monotonicMs(),
+    startMs = tracer.monotonicMs(),
   ) {
-    this.home = home;
+    this.tracer = tracer;
     this.traceId = parent.traceId;
     this.sampled = parent.sampled;
     this.parentId = parent.spanId;
     // An id must not be 0.
-    this.spanId = uint32ToHex(home.random.uint32() || 1) + uint32ToHex(home.random.uint32());
+    this.spanId = uint32ToHex(tracer.random.uint32() || 1) + uint32ToHex(tracer.random.uint32());
     this.name = name;
     this.kind = kind;
     this.startMs = startMs;
@@ -70,7 +70,7 @@ export class Span implements TraceParent {
 
   /** Runs `action`. Everything that it does and starts belongs to this span (see `Tracer.active`). */
   run<T>(action: () => T): T {
-    return this.home.run(this, action);
+    return this.tracer.run(this, action);
   }
 
   /** Runs `action` like `run`, and ends the span with it. If it rejects, the span has its error. */
@@ -87,19 +87,19 @@ export class Span implements TraceParent {
 
   /** Begins a child span. */
   child(name: string, kind: SpanKind = SpanKind.INTERNAL, startMs?: number): Span {
-    return new Span(this.home, this, name, kind, startMs);
+    return new Span(this.tracer, this, name, kind, startMs);
   }
 
   set(name: string, value: string | number): this {
-    this.attributes.push([name, value]);
+    this.attributes[name] = value;
     return this;
   }
 
   /** Ends the span. Only the first call counts. With `error`, the work has failed. */
-  end(error?: string, endMs = this.home.monotonicMs()): void {
+  end(error?: string, endMs = this.tracer.monotonicMs()): void {
     if (this.endMs !== undefined) return;
     this.endMs = endMs;
     this.error = error;
-    if (this.sampled) this.home.keep(this);
+    if (this.sampled) this.tracer.keep(this);
   }
 }

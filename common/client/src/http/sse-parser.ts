@@ -1,3 +1,8 @@
+import { FailureError } from '@rfs/base/failure';
+import { nativePackageRequire } from '@rfs/base/system';
+import { failure } from '@rfs/protocol/exceptions';
+import type { EventSourceMessage, EventSourceParser } from 'eventsource-parser';
+
 /** All events of one change, as lines of JSON. */
 export interface ChangeEventBatch {
   /** The log index of the change. In a federation, the indices of all nameservices, separated by dots. */
@@ -5,51 +10,47 @@ export interface ChangeEventBatch {
   readonly lines: readonly string[];
 }
 
+const MAX_EVENT_CHARACTERS = 64 << 20;
+
 /**
- * Parses server-sent events. The namenode gives an id only to the last event of a change, so a change is complete when
- * its id arrives. Events without an id before a broken connection are dropped, and will be sent again.
+ * Groups server-sent events into changes. The namenode gives an id only to the last event of a change, so a change is
+ * complete when its id arrives. Events without an id before a broken connection are dropped, and will be sent again.
  */
 export class ServerSentEventParser {
-  private rest = '';
-  private id: string | undefined;
-  private kind = '';
-  private data: string[] = [];
-  private waiting: string[] = [];
+  private readonly parser: EventSourceParser;
+  private readonly lines: string[] = [];
+  private readonly changes: ChangeEventBatch[] = [];
+  private lastCharacter = '';
   /** Set when the namenode has said that the next events are no longer kept. */
   gone: string | undefined;
 
-  /** Returns the changes that are complete now. A change without events only advances the position. */
-  take(piece: string): ChangeEventBatch[] {
-    const lines = (this.rest + piece).split('\n');
-    this.rest = lines.pop() ?? '';
-    const changes: ChangeEventBatch[] = [];
-    for (const line of lines) {
-      if (line !== '') this.field(line);
-      else {
-        const change = this.dispatch();
-        if (change !== undefined) changes.push(change);
-      }
-    }
-    return changes;
+  constructor() {
+    const { createParser }: typeof import('eventsource-parser') = nativePackageRequire()('eventsource-parser');
+    this.parser = createParser({
+      maxBufferSize: MAX_EVENT_CHARACTERS,
+      onEvent: (message) => this.add(message),
+      onError: ({ type, message }) => {
+        // The other errors are about fields that the standard requires a reader to ignore.
+        if (type === 'max-buffer-size-exceeded') throw new FailureError(failure('IOException', message));
+      },
+    });
   }
 
-  private field(line: string): void {
-    const [, name = '', value = ''] = /^([a-z]*): ?(.*)$/s.exec(line) ?? [];
-    if (name === 'id') this.id = value;
-    else if (name === 'event') this.kind = value;
-    else if (name === 'data') this.data.push(value);
+  /**
+   * Returns the changes that are complete now. A change without events only advances the position. Throws FailureError
+   * for an event that is too long.
+   */
+  take(chunk: string): ChangeEventBatch[] {
+    // The library discards the id of a message without data, so each message gets an empty line of data.
+    const text = this.lastCharacter + chunk;
+    this.parser.feed(text.replaceAll('\n\n', '\ndata:\n\n').slice(this.lastCharacter.length));
+    this.lastCharacter = text.slice(-1);
+    return this.changes.splice(0);
   }
 
-  private dispatch(): ChangeEventBatch | undefined {
-    const { id, kind, data } = this;
-    this.id = undefined;
-    this.kind = '';
-    this.data = [];
-    if (kind === 'gone') this.gone = data.join('\n');
-    else if (data.length > 0) this.waiting.push(data.join('\n'));
-    if (id === undefined) return undefined;
-    const lines = this.waiting;
-    this.waiting = [];
-    return { position: id, lines };
+  private add({ id, event, data }: EventSourceMessage): void {
+    if (event === 'gone') this.gone = data.trimEnd();
+    else if (data !== '') this.lines.push(data.trimEnd());
+    if (id !== undefined) this.changes.push({ position: id, lines: this.lines.splice(0) });
   }
 }

@@ -33,6 +33,13 @@ test("the event reader recognizes the namenode's notice that the next events hav
   assert.equal(parser.gone, 'why');
 });
 
+test('an event that never ends is refused before it exhausts the memory', () => {
+  const parser = new ServerSentEventParser();
+  const chunk = 'data: '.padEnd(1 << 20, 'x');
+  for (let count = 0; count < 64; count++) parser.take(chunk);
+  assert.throws(() => parser.take('x'), /exceeded max buffer size/);
+});
+
 test('the human-readable line of an event has its paths and its other values', () => {
   const event = { index: 7, type: 'rename', path: null, destination: '/b', time: 0, directory: true, mode: '755' };
   const [index, , type, ...rest] = formatNamespaceEventLine(JSON.stringify(event)).trim().split(/ {2,}/);
