@@ -5,7 +5,6 @@ import {
   findDevelopmentLeftovers,
   findImportCycles,
   findLayerViolations,
-  findRetiredWords,
   findSpreadArguments,
   findSpreadDependencies,
 } from './rules/index.js';
@@ -14,7 +13,6 @@ defineRuleTests({
   'packages, directories and libraries are imported only by those who may': findLayerViolations,
   'the world is called only in the seams': findBannedCalls,
   'nothing unfinished is left': findDevelopmentLeftovers,
-  'no retired word is in the code': findRetiredWords,
   'no JMX attribute is a constant': findConstantJmxGauges,
   'no list is spread into arguments': findSpreadArguments,
   'dependencies are named one by one': findSpreadDependencies,

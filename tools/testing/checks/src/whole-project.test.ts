@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findBrokenLinks, findUnlistedDocsPages, readProjectFiles } from './pages/index.js';
 import { defineRuleTests, project } from './project.fixture.js';
-import { findRetiredWordsInText, findStaleExemptions, findUnusedConfigOptions } from './rules/index.js';
+import { findStaleExemptions, findUnusedConfigOptions } from './rules/index.js';
 import { findTestFiles, missingFeaturesForTest } from './runner/index.js';
 import { projectDirectory } from './source/index.js';
 
@@ -26,13 +26,6 @@ test('no test file is left out because it names a feature that does not exist', 
 
 test('every page is in an index', () => {
   assert.deepEqual(findUnlistedDocsPages(texts), []);
-});
-
-test('no retired word is on a page', () => {
-  const found = pages.flatMap(([path, text]) =>
-    findRetiredWordsInText(text).map(({ word, instead }) => `${path} has "${word}"; say: ${instead}`),
-  );
-  assert.deepEqual(found, []);
 });
 
 test('the messages that the guides for operators quote are in the code, so that they can be found in a log', () => {

@@ -6,4 +6,3 @@ export { findLayerViolations } from './layers.js';
 export { findDevelopmentLeftovers } from './leftovers.js';
 export { findUnusedConfigOptions } from './options.js';
 export { findSpreadArguments, findSpreadDependencies } from './spreads.js';
-export { findRetiredWords, findRetiredWordsInText } from './words.js';

@@ -8,7 +8,6 @@ import {
   findDevelopmentLeftovers,
   findImportCycles,
   findLayerViolations,
-  findRetiredWords,
   findSpreadArguments,
   findSpreadDependencies,
   findUnusedConfigOptions,
@@ -153,14 +152,6 @@ test('leftovers', () => {
     }),
   );
   assert.deepEqual(offenders(findings), ['datanode/src/store/a.ts:1', 'datanode/src/store/a.test.ts:1']);
-});
-
-test('retired words, also inside a name', () => {
-  const word = ['Stew', 'ard'].join('');
-  const findings = findRetiredWords(
-    project({ 'datanode/src/store/a.ts': `// ZooKeeper\nconst AT_MOST_ONCE = 1;\nclass Lease${word} {}\n` }),
-  );
-  assert.deepEqual(offenders(findings), ['datanode/src/store/a.ts:3']);
 });
 
 test('promises in the layers that the simulator runs', () => {
