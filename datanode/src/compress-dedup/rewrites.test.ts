@@ -247,7 +247,7 @@ for (const isCompressed of [false, true]) {
     for (const id of [3, 4, 5]) await assertReplicaContent(store, id, COMPRESSIBLE_TEST_DATA);
     for (const id of [3, 4]) await invalidateReplica(store, makeTestBlock(id).blockId, asGenerationStamp(1001));
     await appendTo(5);
-    await node.taker.idle();
+    await node.digestQueue.idle();
     for (const id of [1, 5]) await assertReplicaContent(store, id, longer);
     for (const id of [2, 6]) await assertReplicaContent(store, id, COMPRESSIBLE_TEST_DATA.subarray(0, 40_000));
     assertUsage(store);

@@ -65,7 +65,7 @@ export class DiskBalancer {
     const { store, log } = this.service;
     const before = this.movedBytes;
     let errors = 0;
-    for (let left = store.finalizedShardCount; left > 0 && errors < MAX_ERRORS && this.goesOn; left--) {
+    for (let left = store.finalizedShardCount; left > 0 && errors < MAX_ERRORS && this.shouldContinue; left--) {
       const blockIds: BlockId[] = [];
       store.walkFinalized(this.shard, ({ blockId }) => blockIds.push(blockId));
       this.shard = (this.shard + 1) % store.finalizedShardCount;
@@ -75,7 +75,7 @@ export class DiskBalancer {
         const target = chooseBalancingTargetVolume(view, store.volumes, this.settings.threshold);
         if (target === undefined) continue;
         if (!(await this.move(blockId, target))) errors++;
-        if (errors === MAX_ERRORS || !this.goesOn) break;
+        if (errors === MAX_ERRORS || !this.shouldContinue) break;
       }
       await new Promise<void>(store.files.endOfIteration);
     }
@@ -83,7 +83,7 @@ export class DiskBalancer {
     if (bytes > 0) log.info('moved replicas to emptier volumes', { bytes, isDone: !this.hasWork });
   }
 
-  private get goesOn(): boolean {
+  private get shouldContinue(): boolean {
     return !this.pacer.stopped && this.hasWork;
   }
 

@@ -15,14 +15,14 @@ test('a datanode discovers namenodes that the settings do not list, but not thos
     async (host) => numbers.get(host),
     ({ host, port }) => found.push(`${host}:${port}`),
   );
-  const tell = async (): Promise<void> => {
+  const announce = async (): Promise<void> => {
     take(['node1:8020', 'alias1:8020', 'node5:8020', 'node6:8020', 'nonsense', 'node7:99999']);
     await new Promise(setImmediate);
   };
-  await tell();
+  await announce();
   assert.deepEqual(found, ['node5:8020']);
   numbers.set('node6', '10.0.0.6');
-  await tell();
-  await tell();
+  await announce();
+  await announce();
   assert.deepEqual(found, ['node5:8020', 'node6:8020'], 'a host whose name was not known at first');
 });

@@ -20,7 +20,7 @@ export function discoverUnlistedNamenodes(
   listed: readonly Address[],
   resolve: HostResolver,
   found: (address: Address) => void,
-): (told: readonly string[]) => void {
+): (announced: readonly string[]) => void {
   const known = new Set(listed.map(formatAddress));
   const examine = async (text: string, { host, port }: Address): Promise<void> => {
     const numeric = await resolve(host);
@@ -29,8 +29,8 @@ export function discoverUnlistedNamenodes(
     if (numeric === undefined) known.delete(text);
     else if (!others.includes(numeric)) found({ host, port });
   };
-  return (told) => {
-    for (const text of told) {
+  return (announced) => {
+    for (const text of announced) {
       const address = known.has(text) ? undefined : parseAddress(text);
       if (address === undefined) continue;
       known.add(text);

@@ -50,7 +50,7 @@ export function startNamenodeReporting(
   /** The function that disconnects from each namenode, by host:port. */
   const leaves = new Map<string, () => Promise<void>>();
   let members: readonly string[] = [];
-  let noteNamenodes: (told: readonly string[]) => void;
+  let noteNamenodes: (announced: readonly string[]) => void;
   let stopping = false;
   const reportTo = ({ host, port }: Address): void => {
     const name = formatAddress({ host, port });
@@ -98,9 +98,9 @@ export function startNamenodeReporting(
       cache,
       failedDirectories,
       defer,
-      onNamenodeList: (told) => {
-        members = told;
-        noteNamenodes(told);
+      onNamenodeList: (announced) => {
+        members = announced;
+        noteNamenodes(announced);
       },
     });
     leaves.set(name, async () => {

@@ -48,11 +48,11 @@ async function build(base: DatanodeBaseServices): Promise<RunningDatanode> {
   const { namenodes, counters } = dataLayer;
   const data = await dataLayer.listen(await openMainHttpServices(base, disks, dataLayer, () => address));
   let connections: NamenodeConnections | undefined;
-  let restarts = false;
+  let shouldRestart = false;
   const ipc = await openIpcServer(base, dataLayer, {
     refreshNamenodes: async () => connections?.refresh(env.reread()),
     shutDown: (forUpgrade) => {
-      restarts = forUpgrade;
+      shouldRestart = forUpgrade;
       env.defer(() => env.shutDown?.());
     },
   });
@@ -79,7 +79,12 @@ async function build(base: DatanodeBaseServices): Promise<RunningDatanode> {
     datanodeUuid,
     close: async () => {
       const deadlineMs = env.clock.monotonicMs() + SAVE_DEADLINE_MS;
-      await drainPipelinesForShutdown(namenodes, counters, env.clock, restarts ? dataLayer.announceRestart : undefined);
+      await drainPipelinesForShutdown(
+        namenodes,
+        counters,
+        env.clock,
+        shouldRestart ? dataLayer.announceRestart : undefined,
+      );
       if (await lifecycle.close()) await dataLayer.saveReplicaMaps(deadlineMs - env.clock.monotonicMs());
       await storageLifecycle.close();
     },

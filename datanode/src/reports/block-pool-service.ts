@@ -179,12 +179,12 @@ export class BlockPoolService implements Omit<ReplicaChangeListener, 'volumeFail
 
   /**
    * Returns the actor that reports to a namenode. A namenode known at several addresses has one actor per address. The
-   * actor that is already reporting is preferred; otherwise the result is `asking`.
+   * actor that is already reporting is preferred; otherwise the result is `requester`.
    */
-  reporterTo(member: number, asking: BlockPoolActor): BlockPoolActor {
-    const all = this.actors.filter((actor) => actor.member === member && actor.nameservice === asking.nameservice);
-    const reporter = all.find(({ isReporting }) => isReporting) ?? asking;
-    for (const other of all) this.nameserviceOf(asking).choice.replace(other, reporter);
+  reporterTo(member: number, requester: BlockPoolActor): BlockPoolActor {
+    const all = this.actors.filter((actor) => actor.member === member && actor.nameservice === requester.nameservice);
+    const reporter = all.find(({ isReporting }) => isReporting) ?? requester;
+    for (const other of all) this.nameserviceOf(requester).choice.replace(other, reporter);
     return reporter;
   }
 

@@ -21,7 +21,7 @@ export class KnownDatanodeAddresses {
   /** When each address was last listed, by `ip:port` and by `host:port`. */
   private readonly listedMs = new Map<string, number>();
   /** The pending request to each namenode. There is at most one. */
-  private readonly questions = new Map<Namenode, Promise<void>>();
+  private readonly pendingRequests = new Map<Namenode, Promise<void>>();
   /** True if an Apache namenode refuses to list its datanodes for this datanode. */
   private isListRefused = false;
 
@@ -43,7 +43,7 @@ export class KnownDatanodeAddresses {
     return new Promise((resolve) => {
       const responses = this.namenodes().map(async (namenode) => {
         // The response to an earlier request may predate the registration of the target datanode.
-        await this.questions.get(namenode);
+        await this.pendingRequests.get(namenode);
         if (!isKnown()) await this.request(namenode);
         if (isKnown()) resolve(true);
       });
@@ -53,12 +53,12 @@ export class KnownDatanodeAddresses {
 
   private request(namenode: Namenode): Promise<void> {
     const query =
-      this.questions.get(namenode) ??
+      this.pendingRequests.get(namenode) ??
       this.listOf(namenode).then((datanodes) => {
-        this.questions.delete(namenode);
+        this.pendingRequests.delete(namenode);
         if (datanodes !== undefined) this.note(datanodes);
       });
-    this.questions.set(namenode, query);
+    this.pendingRequests.set(namenode, query);
     return query;
   }
 

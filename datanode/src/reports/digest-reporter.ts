@@ -21,7 +21,7 @@ export class DigestReporter {
   private active = false;
   private hasBegun = false;
   /** True when another round must follow this one. */
-  private again = false;
+  private shouldRepeat = false;
   private chunk: RfsReplicaDigestsProto[] = [];
   private reading: Promise<void> | null = null;
 
@@ -38,8 +38,8 @@ export class DigestReporter {
   begin(hasDigests: boolean): void {
     if (hasDigests && this.hasBegun) return;
     this.hasBegun = true;
-    this.again = this.active;
-    if (this.again) return;
+    this.shouldRepeat = this.active;
+    if (this.shouldRepeat) return;
     this.volume = 0;
     this.subdir = 0;
     this.active = true;
@@ -79,8 +79,8 @@ export class DigestReporter {
     while (this.active && chunk.count < RECORDS_PER_HEARTBEAT) {
       const volume = store.volumes[this.volume];
       if (volume === undefined) {
-        this.active = this.again;
-        this.again = false;
+        this.active = this.shouldRepeat;
+        this.shouldRepeat = false;
         this.volume = 0;
         break;
       }

@@ -35,7 +35,7 @@ export class ReplicaNameserviceTracker {
   private readonly leaders = new Map<number, number>();
   private readonly exists: (id: BlockId) => boolean;
   private floorStamp = 0;
-  private heardMs = 0;
+  private lastContactMs = 0;
   private isRepeatDue = false;
 
   /** @param exists is true while the datanode has a replica of the block */
@@ -53,8 +53,8 @@ export class ReplicaNameserviceTracker {
   onHeartbeatResponse(scope: RfsReportScopeProto, isLeader: boolean, nowMs: number, heartbeatMs: number): void {
     const silentMs = MAX_MISSED_HEARTBEATS * heartbeatMs;
     // If no namenode has responded for a while, this datanode was the one that was partitioned.
-    const wasCutOff = nowMs - this.heardMs > silentMs / 2;
-    this.heardMs = nowMs;
+    const wasCutOff = nowMs - this.lastContactMs > silentMs / 2;
+    this.lastContactMs = nowMs;
     this.floorStamp = scope.floorStamp;
     if (isLeader) this.leaders.set(scope.nameservice, nowMs);
     for (const [nameservice, lastMs] of this.leaders) {

@@ -45,7 +45,7 @@ class Datanode {
   }
 
   /** The nameservices that get the changes of the replica. */
-  get told(): number[] {
+  get notified(): number[] {
     return [0, 1, 2].filter((at) => this.scopes[at]?.has(ID));
   }
 
@@ -61,16 +61,16 @@ class Datanode {
 
 test('a replica is reported to all nameservices until one claims it, and a new one to the issuer of its generation stamp', () => {
   const datanode = new Datanode();
-  assert.deepEqual(datanode.told, [0, 1, 2]);
+  assert.deepEqual(datanode.notified, [0, 1, 2]);
   datanode.say(2, 'owned');
   datanode.say(0, 'disowned');
-  assert.deepEqual([datanode.told, datanode.rechecked()], [[2], []]);
+  assert.deepEqual([datanode.notified, datanode.rechecked()], [[2], []]);
   datanode.owners.reported(ID, true);
   datanode.owners.recordWrite(ID, STAMP);
-  assert.deepEqual(datanode.told, [1]);
+  assert.deepEqual(datanode.notified, [1]);
   datanode.say(1, 'disowned');
   assert.deepEqual(
-    [datanode.told, datanode.rechecked()],
+    [datanode.notified, datanode.rechecked()],
     [
       [0, 1, 2],
       [0, 2],
@@ -89,7 +89,7 @@ test('a moved replica is reported only to its new nameservice, or to all if that
     }
     datanode.check(0, 'released');
     assert.deepEqual(
-      [datanode.told, datanode.rechecked()],
+      [datanode.notified, datanode.rechecked()],
       isHinted
         ? [[1], []]
         : [
@@ -111,14 +111,14 @@ test('the check of a claimed replica is also reported to a follower, which may h
   );
   datanode.say(1, 'owned');
   datanode.check(1, 'taken');
-  assert.deepEqual([datanode.told, follower.begin()?.ids], [[1], new Set([ID])]);
+  assert.deepEqual([datanode.notified, follower.begin()?.ids], [[1], new Set([ID])]);
 });
 
 test('a late ownership claim takes no replica from its nameservice, and a claim for a deleted replica is corrected', () => {
   const datanode = new Datanode();
   datanode.say(1, 'owned');
   datanode.say(0, 'owned');
-  assert.deepEqual([datanode.told, datanode.rechecked()], [[0, 1, 2], [0]]);
+  assert.deepEqual([datanode.notified, datanode.rechecked()], [[0, 1, 2], [0]]);
   datanode.hasReplica = false;
   datanode.say(1, 'owned');
   const scope = datanode.scopes[1]!;
@@ -132,9 +132,9 @@ test('a leaderless nameservice loses its claims on replicas, unless the datanode
   assert.deepEqual([datanode.owners.takeRepeat(), datanode.owners.takeRepeat()], [true, false]);
   datanode.nowMs += 60_000;
   for (let beats = 0; beats < 10; beats++) datanode.beat(0, 1);
-  assert.deepEqual([datanode.told, datanode.owners.takeRepeat()], [[2], false]);
+  assert.deepEqual([datanode.notified, datanode.owners.takeRepeat()], [[2], false]);
   for (let beats = 0; beats < 2; beats++) datanode.beat(0, 1);
-  assert.deepEqual([datanode.told, datanode.owners.takeRepeat()], [[0, 1, 2], true]);
+  assert.deepEqual([datanode.notified, datanode.owners.takeRepeat()], [[0, 1, 2], true]);
 });
 
 test('a restored namenode sees the stamps that it has lost, whoever owns their blocks', () => {

@@ -38,7 +38,7 @@ export class ReportingFixture {
   readonly verified: BlockId[] = [];
   readonly warnings: string[] = [];
   /** The addresses of namenodes that the namenodes have told. */
-  readonly told: string[] = [];
+  readonly notified: string[] = [];
   /** The ids of replicas that will be deleted soon. */
   readonly going: number[] = [];
   readonly namenodes: FakeNamenode[] = [];
@@ -119,7 +119,7 @@ export class ReportingFixture {
         repairs: () => ({ status: (_, isActive) => ({ inProgress: [], failed: isActive ? [9] : [] }) }),
         failedDirectories: () => [],
         defer: setImmediate,
-        onNamenodeList: (addresses) => this.told.push(...addresses),
+        onNamenodeList: (addresses) => this.notified.push(...addresses),
       });
       this.service.add(actor);
     }

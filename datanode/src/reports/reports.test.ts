@@ -23,7 +23,7 @@ test('registers, requests a lease with the first heartbeat, and uses it to repor
   assert.deepEqual([connected, heartbeatMs, reportMs], [true, 0, 0]);
   assert.equal(heartbeat?.reports[0]?.storageUuid, fixture.volume.storageId);
   assert.deepEqual([heartbeat?.xmitsInProgress, heartbeat?.xceiverCount], [1, 2]);
-  assert.deepEqual(fixture.told, ['nn0:8020']);
+  assert.deepEqual(fixture.notified, ['nn0:8020']);
   const [report] = namenode.reports;
   assert.equal(report?.context?.leaseId, 100n);
   const [storage] = report!.reports;
@@ -136,23 +136,23 @@ test('only the active namenode is obeyed, and a new claim must have a higher id 
     await second.until(() => second.heartbeats.length > before[1]!);
     await new Promise<void>((resolve) => setImmediate(resolve));
   };
-  const obeyed = () => fixture.executed.splice(0).map((command) => command.blkCmd?.blocks[0]?.blockId);
+  const executed = () => fixture.executed.splice(0).map((command) => command.blkCmd?.blocks[0]?.blockId);
   first.commands = [invalidateCommand(1)];
   second.commands = [invalidateCommand(2)];
   await beat();
-  assert.deepEqual(obeyed(), [1]);
+  assert.deepEqual(executed(), [1]);
   // A claim of another namenode with an older transaction id is ignored.
   second.state = HaState.ACTIVE;
   second.txid = 10;
   second.commands = [invalidateCommand(3)];
   await beat();
-  assert.deepEqual(obeyed(), []);
+  assert.deepEqual(executed(), []);
   second.txid = 11;
   second.commands = [invalidateCommand(4)];
   first.state = HaState.OBSERVER;
   first.commands = [invalidateCommand(5)];
   await beat();
-  assert.deepEqual(obeyed(), [4]);
+  assert.deepEqual(executed(), [4]);
   await beat();
   await second.until(() => second.reports.length === 2);
   assert.equal(first.reports.length, 1, 'only a new leader needs a full report at once');
@@ -205,16 +205,16 @@ test('while namenodes of two Raft groups are active, none is obeyed', async () =
   });
   const [kept, rival] = fixture.namenodes as [FakeNamenode, FakeNamenode];
   await Promise.all([kept, rival].map((namenode) => namenode.until(() => namenode.reports.length === 1)));
-  const obeyed = async (): Promise<number> => {
+  const executed = async (): Promise<number> => {
     for (const namenode of [kept, rival]) namenode.commands = [invalidateCommand(1)];
     for (const beats = kept.heartbeats.length + 3; kept.heartbeats.length < beats; await new Promise(setImmediate))
       fixture.clock.advance(TEST_ACTOR_INTERVALS.heartbeatMs / 10);
     return fixture.executed.splice(0).length;
   };
-  assert.equal(await obeyed(), 0);
+  assert.equal(await executed(), 0);
   rival.reachable = false;
-  await obeyed();
-  assert.equal(await obeyed(), 1);
+  await executed();
+  assert.equal(await executed(), 1);
   await fixture.end();
 });
 
@@ -349,8 +349,11 @@ test('a leader that requests a full report gets one soon, and is corrected when 
     false,
   );
   await namenode.until(() => namenode.increments.length === 1);
-  const [told] = namenode.increments[0]!.blocks[0]!.blocks;
-  assert.deepEqual([told?.block.blockId, told?.block.genStamp, told?.status], [5, 1001, BlockStatus.RECEIVED]);
+  const [reported] = namenode.increments[0]!.blocks[0]!.blocks;
+  assert.deepEqual(
+    [reported?.block.blockId, reported?.block.genStamp, reported?.status],
+    [5, 1001, BlockStatus.RECEIVED],
+  );
   await fixture.end();
 });
 
@@ -421,13 +424,13 @@ test('a namenode that compares digests gets all of them after the full report, a
   fixture.clock.advance(60_000);
   await namenode.until(() => namenode.reports.length === 2);
   namenode.verify.push({ blockId: 6, genStamp: 1001, numBytes: 6 });
-  const told = () => namenode.heartbeats.flatMap(({ rfsDigests }) => rfsDigests);
-  while (told().length === 0) {
+  const reported = () => namenode.heartbeats.flatMap(({ rfsDigests }) => rfsDigests);
+  while (reported().length === 0) {
     await new Promise(setImmediate);
     fixture.clock.advance(3000);
   }
-  assert.deepEqual([told()[0]?.storageUuid, told()[0]?.count], [volume.storageId, 2]);
-  const reader = new ByteReader(told()[0]!.entries);
+  assert.deepEqual([reported()[0]?.storageUuid, reported()[0]?.count], [volume.storageId, 2]);
+  const reader = new ByteReader(reported()[0]!.entries);
   const entry = () => [reader.zigzagId(), reader.varint64(), reader.varint64(), reader.uint32(), reader.uint32()];
   assert.deepEqual([entry(), entry()].sort(), [
     [5, 5, 1001, 0x05050505, 0x05050505],

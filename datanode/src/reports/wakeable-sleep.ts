@@ -3,7 +3,7 @@ import type { Clock, Timer } from '@rfs/base/env';
 /** Lets a loop sleep until a certain time or until somebody calls `wakeUp`. */
 export class WakeableSleep {
   private readonly clock: Clock;
-  private rung = false;
+  private isWakeRequested = false;
   private timer: Timer | null = null;
   private resume: (() => void) | null = null;
 
@@ -13,14 +13,14 @@ export class WakeableSleep {
 
   /** Ends the current sleep. If there is none, the next sleep ends immediately. */
   wakeUp(): void {
-    this.rung = true;
+    this.isWakeRequested = true;
     this.wake();
   }
 
   /** Resolves after `delayMs` or at the next `wakeUp`. Resolves at once if `wakeUp` was called since the last sleep. */
   sleep(delayMs: number): Promise<void> {
-    if (this.rung || delayMs <= 0) {
-      this.rung = false;
+    if (this.isWakeRequested || delayMs <= 0) {
+      this.isWakeRequested = false;
       return Promise.resolve();
     }
     return new Promise((resolve) => {
@@ -33,7 +33,7 @@ export class WakeableSleep {
     if (this.resume === null) return;
     const { resume } = this;
     this.resume = null;
-    this.rung = false;
+    this.isWakeRequested = false;
     this.timer?.cancel();
     resume();
   }

@@ -189,7 +189,7 @@ test('when a block file is deleted, the scan notices it and removes the replica 
   node.scanners.start();
   await node.until(() => node.scanners.counters.rounds === 1);
   assert.equal(node.store.view(2 as BlockId), null);
-  assert.ok(node.fixture.heard.includes('deleted 2'));
+  assert.ok(node.fixture.events.includes('deleted 2'));
   assert.ok(!fs.existsSync(meta));
   assert.deepEqual(node.bad, []);
   await node.end();
@@ -205,7 +205,7 @@ test('when a whole volume is missing, a suspect replica makes it fail, and is no
   node.scanners.start();
   await node.until(() => volume.failure !== null);
   await node.scanners.stop();
-  assert.deepEqual(node.fixture.heard, ['receiving 1', 'received 1_1001 3000', 'failed 0']);
+  assert.deepEqual(node.fixture.events, ['receiving 1', 'received 1_1001 3000', 'failed 0']);
   await node.end();
 });
 
@@ -246,10 +246,10 @@ test('the scan computes missing digests', async () => {
   await node.fixture.crash();
   assert.equal(await digest(), null);
   const { counters } = node.scan();
-  const heard = node.fixture.heard.length;
+  const eventCount = node.fixture.events.length;
   node.scanners.start();
   await node.until(() => counters.rounds === 1);
-  assert.deepEqual(node.fixture.heard.slice(heard), ['received 1_1001 3000']);
+  assert.deepEqual(node.fixture.events.slice(eventCount), ['received 1_1001 3000']);
   assert.deepEqual(await digest(), known);
   await node.end();
 });

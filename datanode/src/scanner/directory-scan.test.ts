@@ -15,10 +15,10 @@ const DIRECTORIES_ONLY = { periodMs: -1, directoryIntervalMs: 6 * HOUR_MS };
 async function compare(node: ScannerFixture): Promise<void> {
   node.scan(DIRECTORIES_ONLY);
   node.scanners.start();
-  const isResting = () => node.clock.nextDueMs() !== undefined;
-  await node.until(isResting);
+  const isPaused = () => node.clock.nextDueMs() !== undefined;
+  await node.until(isPaused);
   node.clock.advance(DIRECTORIES_ONLY.directoryIntervalMs);
-  await node.until(isResting);
+  await node.until(isPaused);
   await node.scanners.stop();
 }
 
@@ -30,7 +30,7 @@ test('replicas whose files are missing are removed from memory and reported as d
   await compare(node);
   for (const { id, meta } of gone) {
     assert.equal(node.store.view(id as BlockId), null);
-    assert.ok(node.fixture.heard.includes(`deleted ${id}`));
+    assert.ok(node.fixture.events.includes(`deleted ${id}`));
     assert.ok(!fs.existsSync(meta));
   }
   assert.equal(node.store.finalizedCount, 3);
@@ -45,12 +45,12 @@ test('a replica whose file a reader misses is reported as deleted, unless the vo
   node.scan(DIRECTORIES_ONLY);
   fs.unlinkSync(node.paths(2).data);
   for (const id of [1, 2]) node.scanners.filesMissing(id as BlockId, volume);
-  while (!node.fixture.heard.includes('deleted 2')) await node.turns(1);
+  while (!node.fixture.events.includes('deleted 2')) await node.turns(1);
   assert.deepEqual([node.store.finalizedCount, node.bad], [2, []]);
   fs.renameSync(volume.directories.pool, `${volume.directories.pool}-unmounted`);
   node.scanners.filesMissing(3 as BlockId, volume);
   while (volume.failure === null) await node.turns(1);
-  assert.ok(!node.fixture.heard.includes('deleted 3'));
+  assert.ok(!node.fixture.events.includes('deleted 3'));
   await node.end();
 });
 
@@ -66,7 +66,7 @@ test('a replica that is only on disk is added and reported; checksums without da
   await compare(node);
   const view = node.store.view(7 as BlockId)!;
   assert.deepEqual([view.state, view.lengthBytes, view.generationStamp], ['FINALIZED', 3000, 1005]);
-  assert.ok(node.fixture.heard.includes('received 7_1005 3000'));
+  assert.ok(node.fixture.events.includes('received 7_1005 3000'));
   assert.equal(node.store.volumes[0]!.usedBytes, 2 * used);
   assert.ok(!fs.existsSync(`${directory}/blk_8_1005.meta`));
   assert.deepEqual(node.bad, []);
@@ -101,7 +101,7 @@ test('a wrong length or missing checksums are damage, and another generation sta
   assert.equal(node.store.view(1 as BlockId)?.lengthBytes, 3004);
   assert.equal(node.store.view(2 as BlockId)?.generationStamp, 1001);
   assert.equal(node.store.view(3 as BlockId)?.generationStamp, 1009);
-  assert.ok(node.fixture.heard.includes('received 3_1009 3000'));
+  assert.ok(node.fixture.events.includes('received 3_1009 3000'));
   assert.equal(node.scanners.counters.mismatched, 3);
   await node.end();
 });
@@ -155,7 +155,7 @@ test('replicas that are being written are ignored', async () => {
   const writer = await createTestReplica(node.store, makeTestBlock(2));
   await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   await compare(node);
-  assert.deepEqual(node.fixture.heard, ['receiving 1', 'received 1_1001 3000', 'receiving 2']);
+  assert.deepEqual(node.fixture.events, ['receiving 1', 'received 1_1001 3000', 'receiving 2']);
   await writer.finish(node.store);
   await node.end();
 });
@@ -166,8 +166,8 @@ test('when a whole volume is missing, it has failed, and its replicas are not re
   const volume = node.store.volumes[0]!;
   fs.renameSync(volume.directories.pool, `${volume.directories.pool}-unmounted`);
   await compare(node);
-  assert.ok(node.fixture.heard.includes('failed 0'));
-  assert.ok(!node.fixture.heard.some((what) => what.startsWith('deleted')));
+  assert.ok(node.fixture.events.includes('failed 0'));
+  assert.ok(!node.fixture.events.some((what) => what.startsWith('deleted')));
   assert.equal(node.store.finalizedCount, 1);
   await node.end();
 });
@@ -215,7 +215,7 @@ for (const isUnverified of [false, true]) {
 /** Verifies the saved maps. All regular scans are switched off. */
 async function verify(node: ScannerFixture): Promise<void> {
   node.scan({ periodMs: -1 }).start();
-  await node.until(() => node.fixture.heard.includes('verified the volumes'));
+  await node.until(() => node.fixture.events.includes('verified the volumes'));
   assert.equal(node.store.hasUnverifiedVolumes, false);
 }
 
@@ -239,7 +239,7 @@ test('a verification finds what has changed while the datanode was stopped, as a
   ];
   const verified = state();
   assert.deepEqual(verified[1], [null, [0, 3000, 1], [1001, 512, 0], [1001, 3000, 0], [1001, 3000, 0], null]);
-  await node.fixture.taker.stop();
+  await node.fixture.digestQueue.stop();
   await node.fixture.crash();
   assert.deepEqual(verified, state());
   await node.end();

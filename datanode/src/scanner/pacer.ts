@@ -8,7 +8,7 @@ export class ScanPacer {
   private readonly clock: Clock;
   private readonly ended = new AbortController();
   private endTimer: (() => void) | null = null;
-  private isResting = false;
+  private isPaused = false;
 
   constructor(clock: Clock) {
     this.clock = clock;
@@ -34,14 +34,14 @@ export class ScanPacer {
   /** Resolves after `ms`, when the scan is woken, or when it must stop. */
   async rest(ms: number): Promise<void> {
     if (this.stopped || ms <= 0) return;
-    this.isResting = true;
+    this.isPaused = true;
     await this.timer(Math.min(ms, LONGEST_TIMER_MS));
-    this.isResting = false;
+    this.isPaused = false;
   }
 
   /** Ends a `rest` early, because there is work to do. */
   wake(): void {
-    if (this.isResting) this.endTimer?.();
+    if (this.isPaused) this.endTimer?.();
   }
 
   stop(): void {

@@ -61,7 +61,7 @@ export class ScannerFixture {
       settings: { ...BLOCKS_ONLY, ...settings },
       reportBad: (bad: Block) => this.bad.push(bad.blockId),
       verified: (good: Block) => this.verified.push(good.blockId),
-      onVolumesVerified: () => this.fixture.heard.push('verified the volumes'),
+      onVolumesVerified: () => this.fixture.events.push('verified the volumes'),
     });
     return this.scanners;
   }

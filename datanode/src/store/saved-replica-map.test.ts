@@ -65,7 +65,7 @@ test('a saved replica map gives the same state as a scan, without reading the fi
     checksumsOf(TEST_CHECKSUM_FORMAT, seededBytes(700)),
   );
   await fixture.stop();
-  assert.deepEqual(fixture.heard.slice(-2), ['synced data0', 'synced data1']);
+  assert.deepEqual(fixture.events.slice(-2), ['synced data0', 'synced data1']);
   const listed: string[] = [];
   fixture.files.list = (directory) => {
     listed.push(directory);
@@ -151,8 +151,8 @@ const DOUBTS: Record<string, readonly [RegExp, (fixture: ReplicaStoreFixture) =>
   ],
 };
 
-for (const [doubt, [reason, cause]] of Object.entries(DOUBTS)) {
-  test(`all volumes are scanned after ${doubt}`, async (t) => {
+for (const [scenario, [reason, cause]] of Object.entries(DOUBTS)) {
+  test(`all volumes are scanned after ${scenario}`, async (t) => {
     const fixture = await withReplicas(t);
     await fixture.stop();
     await cause(fixture);

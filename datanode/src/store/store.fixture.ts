@@ -53,11 +53,11 @@ export function openTestReplicaForRead(
 /** The store of a datanode with its own directories. A test can leave it as a crash would. */
 export class ReplicaStoreFixture {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-store-'));
-  readonly heard: string[] = [];
+  readonly events: string[] = [];
   /** The file system for all volumes. A test can replace methods that must fail. */
   readonly files: { -readonly [Name in keyof FileSystem]: FileSystem[Name] };
   store!: ReplicaStore;
-  taker!: DigestQueue;
+  digestQueue!: DigestQueue;
   directories!: StorageDirectories;
   private readonly volumes: number;
 
@@ -91,23 +91,23 @@ export class ReplicaStoreFixture {
         choice: new RoundRobinPolicy(),
         runJob: createLocalJobRunner(files),
         events: {
-          receiving: (replica) => this.heard.push(`receiving ${replica.blockId}`),
+          receiving: (replica) => this.events.push(`receiving ${replica.blockId}`),
           digestComputed: (block) =>
-            this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
+            this.events.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
           received: (block, _, digest) => {
-            this.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`);
-            if (digest === null) this.taker.enqueue(block);
+            this.events.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`);
+            if (digest === null) this.digestQueue.enqueue(block);
           },
-          deleted: (blockId) => this.heard.push(`deleted ${blockId}`),
-          reportAgain: ({ blockId, generationStamp }) => this.heard.push(`mistaken ${blockId}_${generationStamp}`),
-          fileSkipped: (path) => this.heard.push(`skipped ${basename(path)}`),
-          volumeFailed: (volume) => this.heard.push(`failed ${volume.index}`),
+          deleted: (blockId) => this.events.push(`deleted ${blockId}`),
+          reportAgain: ({ blockId, generationStamp }) => this.events.push(`mistaken ${blockId}_${generationStamp}`),
+          fileSkipped: (path) => this.events.push(`skipped ${basename(path)}`),
+          volumeFailed: (volume) => this.events.push(`failed ${volume.index}`),
         },
       },
       savedMaps,
     );
-    this.taker = new DigestQueue(this.store, (block, error) =>
-      this.heard.push(`unread ${block.blockId} ${error.message}`),
+    this.digestQueue = new DigestQueue(this.store, (block, error) =>
+      this.events.push(`unread ${block.blockId} ${error.message}`),
     );
     return this;
   }
@@ -120,10 +120,10 @@ export class ReplicaStoreFixture {
 
   /** Stops in order, and saves the replica maps. The file system is not really synced, because that would take long. */
   async stop(): Promise<void> {
-    await this.taker.stop();
+    await this.digestQueue.stop();
     workers.get(this.store)?.cache.close();
     await this.store.stop();
-    this.files.syncFileSystem = async (directory) => void this.heard.push(`synced ${basename(directory)}`);
+    this.files.syncFileSystem = async (directory) => void this.events.push(`synced ${basename(directory)}`);
     await saveReplicaMaps(this.store, new AbortController().signal).finally(() => this.store.close());
   }
 
@@ -139,7 +139,7 @@ export class ReplicaStoreFixture {
   }
 
   async end(): Promise<void> {
-    await this.taker.stop();
+    await this.digestQueue.stop();
     workers.get(this.store)?.cache.close();
     await this.store.close();
     fs.rmSync(this.root, { recursive: true });

@@ -46,7 +46,7 @@ test('a replica goes from rbw to finalized, and is still there with its digest a
   assert.equal(fixture.store.view(5 as BlockId)?.visibleBytes, 65_536);
   await writer.write(data.subarray(65_536), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(65_536)));
   await writer.finish(fixture.store);
-  assert.deepEqual(fixture.heard, ['receiving 5', 'received 5_1001 100001']);
+  assert.deepEqual(fixture.events, ['receiving 5', 'received 5_1001 100001']);
   const uuid = fixture.store.volumes[0]!.storageId;
   await fixture.store.close();
 
@@ -148,7 +148,7 @@ test('append continues within a chunk, and the digest is computed again', async 
   await writer.write(data.subarray(1000), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(512)));
   await writer.finish(fixture.store);
   assert.deepEqual(await readTestReplicaContent(fixture.store, 10), data);
-  await fixture.taker.idle();
+  await fixture.digestQueue.idle();
   const view = fixture.store.view(10 as BlockId)!;
   const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, asGenerationStamp(1002));
   assert.deepEqual(digest, Buffer.from(blake3(data)));
@@ -266,7 +266,7 @@ test('a copy replaces a replica only if its generation stamp is newer, and a del
   assert.equal(await invalidateReplica(fixture.store, 17 as BlockId, asGenerationStamp(1002)), true);
   assert.equal(fixture.store.view(17 as BlockId), null);
   assert.deepEqual(fs.readdirSync(volume.finalizedPath(17 as BlockId)), ['rfs-digests']);
-  assert.equal(fixture.heard.at(-1), 'deleted 17');
+  assert.equal(fixture.events.at(-1), 'deleted 17');
   for (const one of fixture.store.volumes) assert.deepEqual([one.usedBytes, one.claimedBytes], [0, 0]);
   await fixture.end();
 });
@@ -351,7 +351,7 @@ test('when a disk fails, its replicas are lost', async () => {
   for (const id of [1, 2, 3, 4]) await storeTestReplica(fixture.store, makeTestBlock(id), seededBytes(100));
   const [volume] = fixture.store.volumes;
   fixture.store.diskError(volume!, Object.assign(new Error('read-only'), { code: 'EROFS' }));
-  assert.equal(fixture.heard.at(-1), 'failed 0');
+  assert.equal(fixture.events.at(-1), 'failed 0');
   const left = [1, 2, 3, 4].filter((id) => fixture.store.view(id as BlockId) !== null);
   assert.equal(left.length, 2);
   for (const id of [5, 6]) {

@@ -337,7 +337,7 @@ for (const security of [...QOPS.map((qop) => ({ qops: [qop] })), { encrypts: tru
       { ...source.service, access },
       { block: testBlock(1, 1001, DATA.length), targets, ...command },
     );
-    await Promise.all([first, second].map((node) => node.told(`received 1_1001 ${DATA.length}`)));
+    await Promise.all([first, second].map((node) => node.awaitEvent(`received 1_1001 ${DATA.length}`)));
     assert.ok(readFileSync(replicaDataPathOnNode(second, 1)).equals(DATA));
     const [, read] = operations(second, keys.issue('alice', block, ALL_MODES))[0]!;
     assert.equal(await statusOf(await connect(second), read), Status.ERROR);
@@ -374,7 +374,7 @@ for (const format of ['legacy', 'protobuf'] as const) {
   test(`a client gets the protection that its ${format} token names, and no weaker one`, async () => {
     const tokenWith = (qop?: Qop) =>
       new BlockKeys(TEST_BLOCK_KEYS, { encoding: format }, systemClock).issue('alice', block, ALL_MODES, qop);
-    const asking = (token: TokenProto, qop: Qop): DataTransferLogin => ({
+    const loginWith = (token: TokenProto, qop: Qop): DataTransferLogin => ({
       ...digestCredentials(token),
       qops: [qop],
       handshakeSecret: { secret: Buffer.from(qop), bpid: TEST_BLOCK_POOL_ID },
@@ -382,13 +382,13 @@ for (const format of ['legacy', 'protobuf'] as const) {
     const strict = await start({ keys: TEST_BLOCK_KEYS, qops: ['auth-conf'] });
     for (const qop of QOPS) {
       const token = tokenWith(qop);
-      assert.deepEqual(blockTokenLogin(token, ['auth']), asking(token, qop));
-      await logIn(strict, asking(token, qop));
+      assert.deepEqual(blockTokenLogin(token, ['auth']), loginWith(token, qop));
+      await logIn(strict, loginWith(token, qop));
     }
-    await assert.rejects(logIn(strict, asking(tokenWith(), 'auth')), /token specifies none/);
-    await assert.rejects(logIn(strict, asking(tokenWith('auth-conf'), 'auth')), /token specifies auth-conf/);
+    await assert.rejects(logIn(strict, loginWith(tokenWith(), 'auth')), /token specifies none/);
+    await assert.rejects(logIn(strict, loginWith(tokenWith('auth-conf'), 'auth')), /token specifies auth-conf/);
     const forged = { ...tokenWith('auth'), password: tokenWith('auth-conf').password };
-    await assert.rejects(logIn(strict, asking(forged, 'auth')), /Mismatched response/);
+    await assert.rejects(logIn(strict, loginWith(forged, 'auth')), /Mismatched response/);
 
     // A client that requires more than its token does not ask for less.
     const weak = tokenWith('auth');
@@ -397,12 +397,12 @@ for (const format of ['legacy', 'protobuf'] as const) {
     await logIn(strict, own);
 
     const lenient = await start({ keys: TEST_BLOCK_KEYS, qops: QOPS });
-    const stripped = { ...asking(tokenWith('auth-conf'), 'auth'), handshakeSecret: undefined };
+    const stripped = { ...loginWith(tokenWith('auth-conf'), 'auth'), handshakeSecret: undefined };
     await assert.rejects(logIn(lenient, stripped), /requires the protection auth-conf/);
 
     const encrypted = await start({ keys: TEST_BLOCK_KEYS, encrypts: true });
     const login = {
-      ...asking(tokenWith('auth'), 'auth'),
+      ...loginWith(tokenWith('auth'), 'auth'),
       ...encryptionKeyLogin(keys.newEncryptionKey(TEST_BLOCK_POOL_ID)),
     };
     await logIn(encrypted, login);

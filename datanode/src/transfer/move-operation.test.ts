@@ -40,7 +40,7 @@ test('the balancer moves a replica with a hint for the namenode', async () => {
   const reply = await replace(to, header, { delHint: 'node0', source: from.info });
   assert.equal(reply.status, Status.SUCCESS, reply.message);
   assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(to, 12)), data);
-  assert.deepEqual(to.heard, ['received 12_1001 700000 hint node0']);
+  assert.deepEqual(to.events, ['received 12_1001 700000 hint node0']);
   for (const node of [from, to]) await node.end();
 });
 
@@ -72,7 +72,7 @@ test('a replica is moved to another type of volume on its datanode, and reported
   assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(node, 13)), data);
   assert.equal(fs.existsSync(before), false);
   assert.equal(volume.usedBytes, 0);
-  assert.deepEqual(node.heard.slice(2), [`received 13_1001 ${data.length} hint node`]);
+  assert.deepEqual(node.events.slice(2), [`received 13_1001 ${data.length} hint node`]);
   const digest = await moved.volume.catalog.find(subdirOf(moved.blockId), moved.blockId, moved.generationStamp);
   assert.deepEqual(digest, Buffer.from(blake3(data)));
   assert.deepEqual((await readTestBlock(client, node.port, testBlock(13), 0, data.length)).data, data);

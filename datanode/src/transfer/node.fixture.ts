@@ -65,7 +65,7 @@ interface World extends Partial<Pick<DataConnectionContext, 'clock'>> {
 export class TransferTestDatanode {
   readonly root = fs.mkdtempSync(join(tmpdir(), 'rfs-transfer-'));
 
-  readonly heard: string[] = [];
+  readonly events: string[] = [];
   readonly bad: string[] = [];
   readonly suspects: string[] = [];
   readonly missing: BlockId[] = [];
@@ -106,7 +106,7 @@ export class TransferTestDatanode {
   private server!: Server;
   /** The disks of the main thread and of the worker. */
   diskSets!: readonly [main: DiskSet, worker: DiskSet];
-  private taker!: DigestQueue;
+  private digestQueue!: DigestQueue;
   private listeners: (() => void)[] = [];
 
   private constructor(name: string) {
@@ -159,9 +159,9 @@ export class TransferTestDatanode {
       events: {
         receiving: (replica) => node.record(`receiving ${replica.blockId}_${replica.generationStamp}`),
         digestComputed: (block) =>
-          node.heard.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
+          node.events.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),
         received: (block, _, digest, hint) => {
-          if (digest === null) node.taker.enqueue(block);
+          if (digest === null) node.digestQueue.enqueue(block);
           node.record(
             `received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}${hint === '' ? '' : ` hint ${hint}`}`,
           );
@@ -174,7 +174,7 @@ export class TransferTestDatanode {
         volumeFailed: () => undefined,
       },
     });
-    node.taker = new DigestQueue(store, () => undefined);
+    node.digestQueue = new DigestQueue(store, () => undefined);
     store.onRevoked = (blockId) => node.registry.invalidate(blockId);
     const { counters, settings } = node;
     const balancing = new BandwidthThrottler(clock, 1e9);
@@ -253,8 +253,8 @@ export class TransferTestDatanode {
   }
 
   /** Resolves when the node has reported `what`. */
-  async told(what: string): Promise<void> {
-    while (!this.heard.includes(what)) await new Promise<void>((resolve) => this.listeners.push(resolve));
+  async awaitEvent(what: string): Promise<void> {
+    while (!this.events.includes(what)) await new Promise<void>((resolve) => this.listeners.push(resolve));
   }
 
   /** Closes all connections and accepts no new ones, as if the process had ended. */
@@ -266,14 +266,14 @@ export class TransferTestDatanode {
   async end(): Promise<void> {
     await this.die();
     this.worker.close();
-    await this.taker.stop();
+    await this.digestQueue.stop();
     await this.store.close();
     for (const diskSet of this.diskSets) diskSet.stop();
     fs.rmSync(this.root, { recursive: true });
   }
 
   private record(what: string): void {
-    this.heard.push(what);
+    this.events.push(what);
     for (const listener of this.listeners.splice(0)) listener();
   }
 }

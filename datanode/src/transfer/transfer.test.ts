@@ -45,7 +45,7 @@ test('a block written through three datanodes is finalized on all before the las
     assert.deepEqual([view.state, view.lengthBytes], ['FINALIZED', data.length]);
     const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, view.generationStamp);
     assert.deepEqual(digest, Buffer.from(blake3(data)));
-    assert.deepEqual(node.heard, ['receiving 1_1001', `received 1_1001 ${data.length}`]);
+    assert.deepEqual(node.events, ['receiving 1_1001', `received 1_1001 ${data.length}`]);
     for (const [offset, length] of [
       [0, data.length],
       [1, 1],
@@ -386,7 +386,7 @@ test('a copy whose digest differs from its source is deleted', async () => {
   good.packet(0, data);
   good.packet(data.length, new Uint8Array(0), { last: true });
   good.connection.end();
-  await node!.told('received 11_1001 5000');
+  await node!.awaitEvent('received 11_1001 5000');
   await node!.end();
 });
 
@@ -409,7 +409,7 @@ test('a damaged copy is deleted, and its source is reported if it has named itse
   const again = await TestBlockWriter.open(client, [node!.info], testBlock(14), { clientName: '' });
   again.packet(0, data);
   again.packet(data.length, new Uint8Array(0), { last: true });
-  await node!.told('received 14_1001 5000');
+  await node!.awaitEvent('received 14_1001 5000');
   again.connection.end();
   await node!.end();
 });

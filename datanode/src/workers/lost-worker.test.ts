@@ -23,7 +23,7 @@ async function start(t: TestContext): Promise<TransferTestDatanode> {
 }
 
 /** True unless `work` ends while calls to the disk come and go. */
-async function waits(work: Promise<unknown>): Promise<boolean> {
+async function isBlocked(work: Promise<unknown>): Promise<boolean> {
   const turns = async (): Promise<boolean> => {
     for (let turn = 0; turn < 20; turn++) await fs.promises.stat('.');
     return true;
@@ -37,7 +37,7 @@ test('a recovery waits until the thread of a lost writer has ended, and keeps wh
   await (await TestBlockWriter.open(testClientContext(), [node.info], BLOCK)).send(DATA);
   node.hang();
   const recovery = initReplicaRecovery(store, BLOCK, 1002);
-  assert.ok(await waits(recovery));
+  assert.ok(await isBlocked(recovery));
   // Its last write has reached the file, but not the checksums.
   fs.appendFileSync((await store.pathsOf(store.view(BLOCK.blockId)!)).data, 'more');
   node.exit();
@@ -67,7 +67,7 @@ test('the locks and the jobs of a lost worker end when its thread has ended', as
   const next = store.serialized(BLOCK.blockId, async () => 'ran');
   const job = store.runJob('digest', { path: replicaDataPathOnNode(node, 1), lengthBytes: DATA.length });
   node.hang();
-  assert.deepEqual([await waits(next), await waits(job)], [true, true]);
+  assert.deepEqual([await isBlocked(next), await isBlocked(job)], [true, true]);
   node.exit();
   await assert.rejects(job, /the worker hangs/);
   assert.equal(await next, 'ran');

@@ -8,12 +8,12 @@ import { ControlLoopSimulation, HOUR_MS, MINUTE_MS, type SimulatedWorkload } fro
 const pathsOf = (moves: ControlLoopSimulation['moves']): string[] => moves.map(({ path }) => path);
 
 /** /b is always hot, and every ten minutes the group that it is not in gets quiet. */
-const SEESAW: SimulatedWorkload = (nowMs) => {
+const ALTERNATING_LOAD: SimulatedWorkload = (nowMs) => {
   const isLeft = Math.floor(nowMs / (10 * MINUTE_MS)) % 2 === 0;
   return { '/left': isLeft ? 700 : 0, '/right/f': isLeft ? 0 : 700, '/b/f': 600 };
 };
 
-function seesaw(): ControlLoopSimulation {
+function alternatingSimulation(): ControlLoopSimulation {
   const loop = new ControlLoopSimulation(2);
   loop.move({ kind: MoveKind.MOVE, path: '/right', nameservice: 'ns2', user: 'alice' });
   return loop;
@@ -54,7 +54,7 @@ test('advice does not change between two moves that are about equally good', () 
   const loop = new ControlLoopSimulation(2);
   loop.acts = false;
   const ids = new Set<string>();
-  for (let look = 0; look < 30; look++) {
+  for (let round = 0; round < 30; round++) {
     loop.run(2 * MINUTE_MS, () => ({ '/a/f': 700, '/b/f': 700 }));
     for (const { id } of loop.advice) ids.add(id);
   }
@@ -62,9 +62,9 @@ test('advice does not change between two moves that are about equally good', () 
 });
 
 test('a shifting load moves a directory at most once an hour, also if the leader changes all the time', () => {
-  const loop = seesaw();
+  const loop = alternatingSimulation();
   for (let failover = 0; failover < 60; failover++) {
-    loop.run(5 * MINUTE_MS, SEESAW);
+    loop.run(5 * MINUTE_MS, ALTERNATING_LOAD);
     loop.advisor = new FederationAdvisor();
   }
   loop.assertCalm();
@@ -72,9 +72,9 @@ test('a shifting load moves a directory at most once an hour, also if the leader
 });
 
 test('the loop finds a planted bug: a controller that forgets the earlier moves oscillates', () => {
-  const loop = seesaw();
+  const loop = alternatingSimulation();
   loop.distort = (clusterState) => ({ ...clusterState, moves: clusterState.moves.slice(0, 1) });
-  loop.run(HOUR_MS, SEESAW);
+  loop.run(HOUR_MS, ALTERNATING_LOAD);
   assert.throws(() => loop.assertCalm(), /\/b oscillates/);
 });
 

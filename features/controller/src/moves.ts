@@ -64,7 +64,7 @@ export function proposeSubtreeMoves(clusterState: ClusterState): AdviceProposal[
     .flatMap((host) => DIMENSIONS.map((by) => ({ host, by, usage: host[by] / host.limits[by] })))
     .filter(({ usage }) => usage > 1)
     .sort((a, b) => b.usage - a.usage);
-  return [...problems.map(({ host, by }) => relieve(clusterState, hosts, host, by)), ...merges(clusterState, hosts)];
+  return [...problems.map(({ host, by }) => offload(clusterState, hosts, host, by)), ...merges(clusterState, hosts)];
 }
 
 function hostsOf({ loads, settings: { maxCalls, maxEntries } }: ClusterState): Host[] {
@@ -77,7 +77,7 @@ function hostsOf({ loads, settings: { maxCalls, maxEntries } }: ClusterState): H
   });
 }
 
-function relieve(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): AdviceProposal {
+function offload(clusterState: ClusterState, hosts: readonly Host[], source: Host, by: Dimension): AdviceProposal {
   const { settings } = clusterState;
   const amount = (value: number): string => `${formatThousands(Math.round(value))} ${by === 'calls' ? 'calls/s' : by}`;
   const limit =

@@ -121,7 +121,7 @@ export const rangerOptions = {
 const { rangerAuthorizer, rangerService, rangerUrls, policyFile, dropsPolicies, rangerAuditFile } = rangerOptions;
 
 /** Whether Ranger's plugin would write audit records. Without xasecure.audit.is.enabled, one destination is enough. */
-function asksForAudit(config: Config): boolean {
+function isAuditRequested(config: Config): boolean {
   const isOn = (key: string): boolean => /^(true|enabled?)$/i.test(config.raw(key) ?? '');
   if (config.raw('xasecure.audit.is.enabled')) return isOn('xasecure.audit.is.enabled');
   return config
@@ -162,7 +162,7 @@ export const rangerConfigRules: readonly ConfigRule[] = [
   {
     options: [rangerAuthorizer, rangerAuditFile],
     check: (config) =>
-      config.get(rangerAuthorizer) && asksForAudit(config) && !config.get(rangerAuditFile)
+      config.get(rangerAuthorizer) && isAuditRequested(config) && !config.get(rangerAuditFile)
         ? "xasecure.audit.is.enabled or a destination enables auditing, but rfs writes Ranger's audit records only to a file; configure one, and " +
           'forward it with a log shipper'
         : undefined,

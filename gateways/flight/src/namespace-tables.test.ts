@@ -11,11 +11,11 @@ const TABLE = new Table({
   length: vectorFromArray([1, 2], new Int32()),
 });
 
-const asked: NamespaceExportQuery[] = [];
-const open = async (wish: NamespaceExportQuery): Promise<AsyncIterable<Uint8Array>> => {
-  asked.push(wish);
+const queries: NamespaceExportQuery[] = [];
+const open = async (query: NamespaceExportQuery): Promise<AsyncIterable<Uint8Array>> => {
+  queries.push(query);
   // In a file, the same messages as in a stream follow these bytes.
-  return ReadableStream.from([Buffer.from('ARROW1\0\0'), tableToIPC(wish.rows ? TABLE : TABLE.slice(0, 0), 'stream')]);
+  return ReadableStream.from([Buffer.from('ARROW1\0\0'), tableToIPC(query.rows ? TABLE : TABLE.slice(0, 0), 'stream')]);
 };
 
 async function read(request: TableRequest): Promise<Table> {
@@ -34,7 +34,7 @@ test('planning a Flight for a namespace table reads no rows, and its ticket retu
     { path, columns: ['path'], filter },
     { type: 1, path: [] },
   );
-  assert.deepEqual(asked.pop(), { table: 'files', path: '/a', columns: ['path', 'length'], rows: false });
+  assert.deepEqual(queries.pop(), { table: 'files', path: '/a', columns: ['path', 'length'], rows: false });
   const rows = await read(parseTicket(info.endpoint[0]?.ticket?.ticket) as TableRequest);
   assert.deepEqual(JSON.parse(JSON.stringify(rows.toArray())), [{ path: '/a/y' }]);
 });

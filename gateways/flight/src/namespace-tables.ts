@@ -22,7 +22,7 @@ export interface NamespaceExportQuery {
 }
 
 /** Opens an export in Arrow's file format, as one user sees it. */
-export type NamespaceExportOpener = (wish: NamespaceExportQuery) => Promise<AsyncIterable<Uint8Array>>;
+export type NamespaceExportOpener = (query: NamespaceExportQuery) => Promise<AsyncIterable<Uint8Array>>;
 
 export interface NamespaceTableContext {
   readonly openExport: NamespaceExportOpener;

@@ -41,7 +41,7 @@ export class ActiveServices {
   limits: NamespaceLimits;
   private readonly onReady: () => void;
   private readonly version: LogVersionUpgrader;
-  private leads = false;
+  private isLeader = false;
   private exitCount = 0;
   private forcedExitCount = 0;
   /** Callbacks that wait until the log has the limits that were set last. */
@@ -85,7 +85,7 @@ export class ActiveServices {
   setLimits(limits: NamespaceLimits, done: () => void): void {
     this.limits = limits;
     this.waiting.push(done);
-    if (this.leads) this.proposeLimits();
+    if (this.isLeader) this.proposeLimits();
     else this.notifyWaiting();
   }
 
@@ -104,15 +104,15 @@ export class ActiveServices {
 
   private checkRole(): void {
     const { group, blocks, leaseMonitor, purger, clock } = this.deps;
-    if (group.leading === this.leads) return;
-    this.leads = group.leading;
+    if (group.leading === this.isLeader) return;
+    this.isLeader = group.leading;
     this.version.stop();
     this.timer?.cancel();
     this.timer = null;
-    if (this.leads) leaseMonitor.renewAllLeases();
-    blocks.setLeader(this.leads, clock.monotonicMs());
+    if (this.isLeader) leaseMonitor.renewAllLeases();
+    blocks.setLeader(this.isLeader, clock.monotonicMs());
     this.deps.wakeBlocks();
-    if (!this.leads) {
+    if (!this.isLeader) {
       this.notifyWaiting();
       return;
     }
@@ -126,7 +126,7 @@ export class ActiveServices {
 
   /** Tries again after a refusal, as long as this node leads. */
   private later(again: () => void): void {
-    if (this.leads) this.timer = this.deps.clock.setTimer(RETRY_MS, again);
+    if (this.isLeader) this.timer = this.deps.clock.setTimer(RETRY_MS, again);
   }
 
   private proposeLimits(): void {

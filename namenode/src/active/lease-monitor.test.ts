@@ -113,12 +113,12 @@ test('a writer may retry pipeline recovery while its block is not in the block m
   group.elect(group.node(2));
   const block = { poolId: 'BP-1', blockId: 1073741825, generationStamp: 1001 };
   const request = { clientName: 'writer', block, oldBlock: block, newBlock: block, newNodes: [], storageIDs: [] };
-  const heard = (['updateBlockForPipeline', 'updatePipeline'] as const).map((name) =>
+  const responses = (['updateBlockForPipeline', 'updatePipeline'] as const).map((name) =>
     group.node(2).call(name, request),
   );
   group.clock.advance(5100);
   assert.deepEqual(
-    heard.map(({ refusal }) => refusal?.code),
+    responses.map(({ refusal }) => refusal?.code),
     ['RetriableException', 'RetriableException'],
   );
 });

@@ -54,8 +54,8 @@ test('blocks with too few replicas, or without a good one, are reported with the
   });
   // A caller who may not list the directory does not see the name.
   bench.harness.run('alice', CommandKind.SET_PERMISSION, { path: '/d', mode: 0o700 });
-  const stranger = healthOf(bench, 10, new Caller('mallory', [], false));
-  assert.deepEqual([stranger.counts.missing, stranger.problems, stranger.complete], [1, [], true]);
+  const unprivileged = healthOf(bench, 10, new Caller('mallory', [], false));
+  assert.deepEqual([unprivileged.counts.missing, unprivileged.problems, unprivileged.complete], [1, [], true]);
 });
 
 test("problems are counted by cause, and a directory's counts include its whole subtree", () => {

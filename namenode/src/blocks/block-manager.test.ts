@@ -74,8 +74,8 @@ test('the replicas of a dead datanode are removed, the block is re-replicated, a
   assert.deepEqual(cluster.where(B), [1, 2]);
   assert.equal(cluster.blocks.stats(cluster.nowMs).deadDatanodes, 1);
   cluster.advance(3000);
-  const told = [...cluster.heartbeats().values()].flatMap((commands) => ids(commands, 'transfer'));
-  assert.deepEqual(told, [B]);
+  const transferred = [...cluster.heartbeats().values()].flatMap((commands) => ids(commands, 'transfer'));
+  assert.deepEqual(transferred, [B]);
   assert.equal(cluster.blocks.stats(cluster.nowMs).pendingReconstructionBlocks, 1);
   cluster.received(B, GS, 100, 3);
   assert.deepEqual(cluster.where(B), [1, 2, 3]);
@@ -106,8 +106,8 @@ test('a block with one replica left is copied before a block with two of three',
   cluster.write(99, 3, 0);
   assert.equal(cluster.blocks.stats(cluster.nowMs).highestPriorityLowRedundancyBlocks, 1);
   cluster.advance(3000);
-  const told = [...cluster.heartbeats().values()].flatMap((commands) => ids(commands, 'transfer'));
-  assert.ok(told.includes(99));
+  const transferred = [...cluster.heartbeats().values()].flatMap((commands) => ids(commands, 'transfer'));
+  assert.ok(transferred.includes(99));
 });
 
 test('excess replicas are deleted by delete hint first, then from the fullest datanode, and a second rack is kept', () => {

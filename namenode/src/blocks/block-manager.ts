@@ -348,7 +348,7 @@ export class BlockManager {
 
   /** The first eight bytes of the block's BLAKE3 digest in hexadecimal; undefined when no datanode has reported it. */
   digestOf(block: BlockId): string | undefined {
-    return this.parts.digests.textOf(this.parts.map.slotOf(block));
+    return this.parts.digests.formatDigest(this.parts.map.slotOf(block));
   }
 
   list(request: BalancerBlocksRequest): BalancerBlockListing {

@@ -19,7 +19,7 @@ export function cacheMemoryBytesOf(lengthBytes: number): number {
 /** The planned cache contents of one datanode. */
 interface Share {
   readonly blocks: IdToIntMap;
-  /** The planned blocks that the datanode has not cached yet, with the values of `DatanodeCacheState.ordered`. */
+  /** The planned blocks that the datanode has not cached yet, with the values of `DatanodeCacheState.scheduled`. */
   readonly scheduled: IdToIntMap;
   readonly toCache: BlockId[];
   freeBytes: number;

@@ -106,15 +106,15 @@ export class DatanodeMessageHandler {
     const fullReportLeaseId = mayReport ? leases.request(datanode, nowMs) : 0;
     // While the map is rebuilt, a full queue stays full.
     const retries = report.requestFullReportLease && fullReportLeaseId === 0 && (mayReport || !status.rebuilding);
-    const leads = status.leader && report.withholdCommands !== true;
-    const acceptsCommands = leads && !safeMode.on;
+    const isLeader = status.leader && report.withholdCommands !== true;
+    const acceptsCommands = isLeader && !safeMode.on;
     const commands = acceptsCommands ? dispatcher.commands(datanode, report) : [];
     map.changes.flush();
     return {
       commands,
       fullReportLeaseId,
       verify: acceptsCommands && datanode.verifies.length > 0 ? dispatcher.verifies(datanode) : [],
-      wantsReport: (leads && datanode.owesReport) || (acceptsCommands && datanode.owesSecondReport(nowMs)),
+      wantsReport: (isLeader && datanode.owesReport) || (acceptsCommands && datanode.owesSecondReport(nowMs)),
       nextHeartbeatMs: tasks.nextHeartbeatMs(datanode) ?? (retries ? leases.scheduleRetry(datanode, nowMs) : undefined),
     };
   }

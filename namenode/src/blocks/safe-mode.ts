@@ -33,7 +33,7 @@ export class SafeMode {
   private readonly future: FutureStampReplicas;
   private phase: Phase = 'WAITING';
   private reachedMs = 0;
-  private manual = false;
+  private isManual = false;
   private awaited: readonly string[] = [];
   private isConfirmed = false;
 
@@ -44,7 +44,7 @@ export class SafeMode {
 
   /** True when either kind of safe mode is on. */
   get on(): boolean {
-    return this.manual || this.startup;
+    return this.isManual || this.startup;
   }
 
   get startup(): boolean {
@@ -87,12 +87,12 @@ export class SafeMode {
   }
 
   get manuallyOn(): boolean {
-    return this.manual;
+    return this.isManual;
   }
 
   /** Applies setSafeMode ENTER or LEAVE. LEAVE also ends the startup safe mode. */
   setManual(on: boolean): void {
-    this.manual = on;
+    this.isManual = on;
     if (!on) this.phase = 'OFF';
   }
 
@@ -101,7 +101,7 @@ export class SafeMode {
    * affected.
    */
   follow(on: boolean): void {
-    this.manual = on;
+    this.isManual = on;
   }
 
   /** Starts the startup safe mode again, because the reports so far referred to a replaced state. */
@@ -122,7 +122,7 @@ export class SafeMode {
   tip(facts: SafeModeInputs, nowMs: number): string {
     if (this.mountTableReason !== undefined) return `${this.mountTableReason}.`;
     if (this.future.exist) return futureTip(this.future.bytes);
-    if (this.manual) return `It was turned on manually. ${LEAVE_HINT}`;
+    if (this.isManual) return `It was turned on manually. ${LEAVE_HINT}`;
     const threshold = this.config.safeModeThreshold.toFixed(4);
     const needed = this.neededBlocks(facts);
     const enough = facts.safeBlocks >= needed;

@@ -61,8 +61,8 @@ export function checkAllReplicasReported(deps: FsckRepairDeps, { blocks }: FileB
   const unreported = checkAllStoragesReported(deps);
   if (unreported !== undefined) return unreported;
   for (const { id } of blocks) {
-    const doubt = deps.blocks.evidence.doubtAbout(id);
-    if (doubt !== undefined) return refusal(`blk_${idToText(id)} ${doubt}`);
+    const uncertainty = deps.blocks.evidence.doubtAbout(id);
+    if (uncertainty !== undefined) return refusal(`blk_${idToText(id)} ${uncertainty}`);
   }
   return undefined;
 }

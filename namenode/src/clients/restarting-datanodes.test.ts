@@ -20,20 +20,20 @@ function started() {
 test('a reader waits for a datanode that is being restarted', () => {
   const { group, datanode, locate } = started();
   datanode.beat({ shuttingDown: true });
-  const heard = locate();
+  const response = locate();
   group.clock.advance(1000);
-  assert.deepEqual(heard, {});
+  assert.deepEqual(response, {});
   datanode.beat();
   group.clock.advance(100);
-  assert.equal(heard.response?.locations?.lastBlock?.locs.length, 1);
+  assert.equal(response.response?.locations?.lastBlock?.locs.length, 1);
 });
 
 test('a reader does not wait for a datanode that does not come back', () => {
   const { group, datanode, locate } = started();
   datanode.beat({ shuttingDown: true });
-  const heard = locate();
+  const response = locate();
   group.clock.advance(20_000);
-  assert.equal(heard.response?.locations?.lastBlock?.locs.length, 1);
+  assert.equal(response.response?.locations?.lastBlock?.locs.length, 1);
   assert.equal(locate().response?.locations?.lastBlock?.locs.length, 1);
 });
 
@@ -43,12 +43,12 @@ for (const [role, id] of Object.entries({ leader: 1, follower: 3 })) {
     const file = { src: '/f', clientName: 'w', blk: locate().response!.locations!.lastBlock!.b };
     const pipeline = { existings: [], existingStorageUuids: [], excludes: [], numAdditionalNodes: 1 };
     datanode.beat({ shuttingDown: true });
-    const heard = group.node(id).call('getAdditionalDatanode', { ...file, ...pipeline });
+    const response = group.node(id).call('getAdditionalDatanode', { ...file, ...pipeline });
     group.clock.advance(10_000);
-    assert.deepEqual(Object.keys(heard), []);
+    assert.deepEqual(Object.keys(response), []);
     new TestDatanode(group.node(2).blocks, group.clock).beat();
     group.elect(group.node(2));
     group.clock.advance(100);
-    assert.equal(heard.response?.block.locs.length, 1);
+    assert.equal(response.response?.block.locs.length, 1);
   });
 }

@@ -42,7 +42,7 @@ test('a map that is rebuilt while commands are applied has the same content as o
       }
       for (const one of some) runSnapshotTestStep(harness, one);
       harness.run('root', CommandKind.PURGE, { limit: 1_000_000 });
-      const ids = new Set(harness.told.map((event) => Number(event.split(' ')[1])));
+      const ids = new Set(harness.blockEvents.map((event) => Number(event.split(' ')[1])));
 
       const { blocks } = new BlockManagerHarness();
       blocks.endRebuild(0 as GenerationStamp);

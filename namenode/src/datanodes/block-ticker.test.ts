@@ -12,10 +12,10 @@ test('datanode heartbeat timeouts restart after a pause of the namenode, and whi
   const turns: (() => void)[] = [];
   const leader: RaftMemberInfo = { id: 1, name: 'nn1', role: 'namenode', rpc: '', http: '' };
   const group = { leader: leader as RaftMemberInfo | undefined };
-  let anew: number[] = [];
+  let resetTimes: number[] = [];
   let ticks = 0;
   const blocks = {
-    resetHeartbeatExpiry: (nowMs: number) => void anew.push(nowMs),
+    resetHeartbeatExpiry: (nowMs: number) => void resetTimes.push(nowMs),
     safeMode: { startup: false },
     tick: () => {
       ticks++;
@@ -33,20 +33,20 @@ test('datanode heartbeat timeouts restart after a pause of the namenode, and whi
   };
   new PeriodicTask(clock, ticker.intervalMs, () => ticker.wake()).start();
   run(10_000);
-  assert.equal(anew.length, 1, 'at its first check');
+  assert.equal(resetTimes.length, 1, 'at its first check');
   assert.ok(ticks >= 9);
 
-  anew = [];
+  resetTimes = [];
   clock.advance(5000);
   run(5000);
-  assert.equal(anew.length, 1, 'once after the pause');
+  assert.equal(resetTimes.length, 1, 'once after the pause');
 
-  anew = [];
+  resetTimes = [];
   group.leader = undefined;
   run(9000);
   group.leader = leader;
-  const lastMs = anew.at(-1) ?? 0;
+  const lastMs = resetTimes.at(-1) ?? 0;
   run(5000);
-  assert.ok(anew.length >= 8);
-  assert.equal(anew.at(-1), lastMs);
+  assert.ok(resetTimes.length >= 8);
+  assert.equal(resetTimes.at(-1), lastMs);
 });

@@ -15,7 +15,7 @@ test('a datanode counts as slow for three intervals after another one has report
   const report = (dataNodeId: string, numbers = NUMBERS) =>
     datanode.beat({ slowPeers: decodeSlowPeers([{ dataNodeId, ...numbers }]) });
 
-  for (const stranger of ['', '10.0.0.1', '10.0.0.1:1', '10.0.0.2:9864', 'x'.repeat(100)]) report(stranger);
+  for (const unknownAddress of ['', '10.0.0.1', '10.0.0.1:1', '10.0.0.2:9864', 'x'.repeat(100)]) report(unknownAddress);
   report('10.0.0.1:9864', { ...NUMBERS, median: Number.NaN });
   assert.equal(slow(), 0);
   report('10.0.0.1:9864');

@@ -1,5 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
-import { text as textOf } from 'node:stream/consumers';
+import { text as readText } from 'node:stream/consumers';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError, orThrow } from '@rfs/base/failure';
 import { describeFetchError, parseRemoteException } from '@rfs/client/http';
@@ -83,7 +83,7 @@ export class NameserviceHttpClient {
 
   /** Sends a request to a nameservice and reads the whole response. Throws FailureError. */
   async read(nameservice: number, request: PartialResultRequest): Promise<string> {
-    return textOf(this.bodyOf(nameservice, await this.request(nameservice, request)));
+    return readText(this.bodyOf(nameservice, await this.request(nameservice, request)));
   }
 
   /** The body of a response. Throws FailureError if it breaks off. */

@@ -21,7 +21,7 @@ export interface OtherNameserviceStates {
 /** The information about the federation that any namenode has locally, even while the root group is down. */
 export class FederationView {
   private readonly machine: StateMachine;
-  private readonly reporter: Pick<NamenodeLoadReporter, 'heard'> | undefined;
+  private readonly reporter: Pick<NamenodeLoadReporter, 'lastResponse'> | undefined;
   private readonly clock: Clock;
   /**
    * The time at which this view first saw a federation. The controller's silence is measured from this time at the
@@ -41,7 +41,7 @@ export class FederationView {
     if (federation === undefined || federation.self < 0) return undefined;
     const nowMs = this.clock.monotonicMs();
     this.seenMs ??= nowMs;
-    const { atMs = this.seenMs, nameservices = [] } = this.reporter?.heard ?? {};
+    const { atMs = this.seenMs, nameservices = [] } = this.reporter?.lastResponse ?? {};
     const silentMs = nowMs - atMs < LOAD_REPORT_LIFETIME_MS ? undefined : nowMs - atMs;
     const others = federation.table.nameservices.flatMap(({ name, isRemoved }, number) => {
       const load = silentMs === undefined ? nameservices[number] : undefined;

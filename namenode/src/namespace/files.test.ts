@@ -61,7 +61,7 @@ function written(lengthBytes = 60): { harness: NamespaceHarness; block: Allocate
   const harness = created();
   const block = add(harness) as AllocatedBlock;
   assert.equal(close(harness, block, lengthBytes), true);
-  harness.told.length = 0;
+  harness.blockEvents.length = 0;
   return { harness, block };
 }
 
@@ -97,7 +97,7 @@ describe('writing a file', () => {
     assert.equal(close(harness, second, 40), true);
     assert.deepEqual(sums(harness), [1, 140, 420]);
     assert.equal(isFileClosed(harness.machine.tree, testCallerOf('alice'), '/f'), true);
-    assert.deepEqual(harness.told, [
+    assert.deepEqual(harness.blockEvents, [
       'allocated 1073741825 1001 16386 3 [DS-1,DS-2,DS-3]',
       'committed 1073741825 1001 100',
       'completed 1073741825 1001 100',
@@ -176,7 +176,7 @@ describe('writing a file', () => {
     assert.equal(harness.run('alice', CommandKind.ABANDON_BLOCK, { ...base, block }), true);
     assert.equal(blocksOf(harness).last, undefined);
     assert.deepEqual(sums(harness), [1, 0, 0]);
-    assert.equal(harness.told.at(-1), 'removed 1073741825');
+    assert.equal(harness.blockEvents.at(-1), 'removed 1073741825');
   });
 
   test('fsync records a length, and a new pipeline needs a higher stamp and may not be shorter', () => {
@@ -206,7 +206,7 @@ describe('writing a file', () => {
     );
     const better = { ...oldBlock, stamp: 1002 };
     assert.equal(harness.run('alice', CommandKind.UPDATE_PIPELINE, { ...update, newBlock: better }), true);
-    assert.equal(harness.told.at(-1), 'reopened 1073741825 1002 30 [DS-2,DS-4]');
+    assert.equal(harness.blockEvents.at(-1), 'reopened 1073741825 1002 30 [DS-2,DS-4]');
     assert.deepEqual(
       blocksOf(harness).expected.map(({ storageId }) => storageId),
       ['DS-2', 'DS-4'],
@@ -232,7 +232,7 @@ describe('opening a file again', () => {
     assert.equal(reply.lastBlock?.offsetBytes, 0);
     assert.equal(reply.lastBlock?.lengthBytes, 60);
     assert.deepEqual(sums(harness), [1, 60, 300]);
-    assert.deepEqual(harness.told, ['reopened 1073741825 1001 60 [DS-1]']);
+    assert.deepEqual(harness.blockEvents, ['reopened 1073741825 1001 60 [DS-1]']);
 
     const other = written();
     const again = { ...facts, storages: [], flags: 4 | 32 };
@@ -296,7 +296,7 @@ describe('opening a file again', () => {
     const first = add(harness) as AllocatedBlock;
     const second = add(harness, first) as AllocatedBlock;
     close(harness, second, 50);
-    harness.told.length = 0;
+    harness.blockEvents.length = 0;
     const cut = (newLengthBytes: number, block?: AllocatedBlock) =>
       harness.run('alice', CommandKind.TRUNCATE, {
         path: '/f',
@@ -313,9 +313,9 @@ describe('opening a file again', () => {
     assert.equal(message(cut(40, second)).split(':')[0], 'RetriableException');
     assert.equal(cut(100), true);
     assert.deepEqual(sums(harness), [1, 100, 300]);
-    assert.deepEqual(harness.told, ['removed 1073741826']);
+    assert.deepEqual(harness.blockEvents, ['removed 1073741826']);
     assert.equal(cut(40, first), false);
-    assert.equal(harness.told.at(-1), 'recovery 1073741825 1001 40 1003 40 [DS-1,DS-2] 0');
+    assert.equal(harness.blockEvents.at(-1), 'recovery 1073741825 1001 40 1003 40 [DS-1,DS-2] 0');
     const length = () =>
       (getFileInfo(harness.machine.tree, testCallerOf('alice'), '/f') as { lengthBytes: number }).lengthBytes;
     assert.equal(length(), 100, 'truncate -w waits for the new length');
@@ -357,7 +357,7 @@ describe('lease recovery after a writer has died', () => {
     const block = add(harness) as AllocatedBlock;
     harness.restart();
     assert.equal(harness.run('root', CommandKind.RELEASE_LEASE, release), false);
-    assert.equal(harness.told.at(-1), 'recovery 1073741825 1001 0 1002 -1 [DS-1,DS-2,DS-3] 0');
+    assert.equal(harness.blockEvents.at(-1), 'recovery 1073741825 1001 0 1002 -1 [DS-1,DS-2,DS-3] 0');
     assert.deepEqual(
       listOpenFiles(harness.machine.tree, harness.machine.leases).map(({ holder, path }) => [holder, path]),
       [['HDFS_NameNode', '/f']],
@@ -375,7 +375,7 @@ describe('lease recovery after a writer has died', () => {
       'IOException: The recovery id 1001 does not match current recovery id 1002 for block BP-1:blk_1073741825_1001',
     );
     assert.equal(harness.run('root', CommandKind.COMMIT_BLOCK_SYNCHRONIZATION, { ...commit, newStamp: 1002 }), true);
-    assert.deepEqual(harness.told.slice(-3), [
+    assert.deepEqual(harness.blockEvents.slice(-3), [
       'reopened 1073741825 1002 33 [DS-2]',
       'committed 1073741825 1002 33',
       'completed 1073741825 1002 33',

@@ -39,7 +39,7 @@ export class NamespaceHarness {
   /** Of the next entries. */
   term = 1;
   readonly log: CommittedEntry[] = [];
-  readonly told: string[] = [];
+  readonly blockEvents: string[] = [];
   store: Store;
   machine: StateMachine;
   timeMs = 1_000_000;
@@ -142,7 +142,7 @@ export class NamespaceHarness {
   }
 
   private open(): StateMachine {
-    return new StateMachine(this.store, recorder(this.told), this.options);
+    return new StateMachine(this.store, recorder(this.blockEvents), this.options);
   }
 }
 
@@ -151,11 +151,11 @@ function hex(bytes: Uint8Array): string {
 }
 
 /** Records each event as text, with its name and arguments. */
-function recorder(told: string[]): NamespaceBlockListener {
+function recorder(events: string[]): NamespaceBlockListener {
   const record =
     (name: string) =>
     (...facts: unknown[]): void => {
-      told.push(
+      events.push(
         `${name} ${facts.map((fact) => (Array.isArray(fact) ? `[${fact.map(storageText)}]` : fact)).join(' ')}`,
       );
     };

@@ -174,7 +174,7 @@ const hasFlag = (row: string, flag: number): boolean =>
 
 const hexOf = ({ value }: XAttr): string => Buffer.from(value).toString('hex');
 
-function textOf({ scope, type, access: bits, name }: AclEntry): string {
+function formatAclEntry({ scope, type, access: bits, name }: AclEntry): string {
   return `${['access', 'default'][scope]}/${['user', 'group', 'mask', 'other'][type]}/${name}=${bits}`;
 }
 
@@ -195,7 +195,7 @@ function compareReads(harness: NamespaceHarness, model: ModelFs, who: TestUserNa
         };
   assert.deepEqual(seen, model.info(who, at), `info of ${at} for ${who}`);
   const acl = getAclStatus(tree, testCallerOf(who), at);
-  const entries = isFailure(acl) ? acl.code : acl.entries.map(textOf).sort();
+  const entries = isFailure(acl) ? acl.code : acl.entries.map(formatAclEntry).sort();
   assert.deepEqual(entries, model.aclEntries(who, at), `list of ${at} for ${who}`);
   const xattrs = getXAttrs(tree, testCallerOf(who), at, []);
   const values = isFailure(xattrs) ? xattrs.code : new Map(xattrs.map((one) => [formatXAttrName(one), hexOf(one)]));

@@ -348,7 +348,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
       return;
     }
     this.readers.push({ index: this.cluster.log.length, sink });
-    this.tellReaders();
+    this.notifyReaders();
   }
 
   watch(listener: () => void): () => void {
@@ -382,7 +382,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
       for (const result of some) results.push(result);
     }
     this.services.applied();
-    this.tellReaders();
+    this.notifyReaders();
     for (const [i, { index }] of entries.entries()) {
       const sink = this.sinks.get(index);
       this.sinks.delete(index);
@@ -471,7 +471,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
     this.cluster.node(this.leader.id).forwarded.touchAccessTimes({ clusterId, member: this.self, inodeIds });
   }
 
-  private tellReaders(): void {
+  private notifyReaders(): void {
     const { appliedIndex } = this.machine;
     const ready = this.readers.filter(({ index }) => index <= appliedIndex);
     for (const reader of ready) this.readers.splice(this.readers.indexOf(reader), 1);

@@ -140,10 +140,10 @@ test('the space of deleted replicas is counted once, and outlasts a failover', (
 test('a datanode of Apache that has missed the end of the trial is first told to turn its trash on', () => {
   const status = new MigrationTrialStatus();
   const trial = { startedMs: 1, heldBytes: 0, finalizedMs: 2, lastTxid: 0, layoutVersion: -67 };
-  const told = (datanode: Partial<DatanodeRegistration>) =>
+  const responseFor = (datanode: Partial<DatanodeRegistration>) =>
     [1, 2].map(() => status.next(trial, 'BP-1', datanode as DatanodeRegistration).rollingUpgradeStatusV2?.finalized);
-  assert.deepEqual(told({}), [false, true]);
-  assert.deepEqual(told({ pulls: true }), [true, true]);
+  assert.deepEqual(responseFor({}), [false, true]);
+  assert.deepEqual(responseFor({ pulls: true }), [true, true]);
 });
 
 test("an additional nameservice is refused during the trial, and while Apache's key signs a valid token", () => {

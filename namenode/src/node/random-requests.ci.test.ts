@@ -56,7 +56,7 @@ test('every random request of a client gets a response without internal errors, 
 });
 
 test('random requests of a datanode in the cluster cause no internal error either', () => {
-  const told = { reply: () => undefined, fail: () => undefined };
+  const callbacks = { reply: () => undefined, fail: () => undefined };
   const storageInfo = { layoutVersion: 1, namespceID: 7, clusterID: 'CID-1', cTime: 0 };
   fc.assert(
     fc.property(fc.integer(), (seed) => {
@@ -76,7 +76,7 @@ test('random requests of a datanode in the cluster cause no internal error eithe
       const calls = [
         () => datanodes.register((next('registerDatanode') as RegisterDatanodeRequestProto).registration, '10.0.0.1'),
         () => datanodes.heartbeat(next('sendHeartbeat') as HeartbeatRequestProto, '10.0.0.1'),
-        () => datanodes.blockReport(next('blockReport') as BlockReportRequestProto, '10.0.0.1', told),
+        () => datanodes.blockReport(next('blockReport') as BlockReportRequestProto, '10.0.0.1', callbacks),
         () =>
           datanodes.incrementalReport(
             next('blockReceivedAndDeleted') as BlockReceivedAndDeletedRequestProto,
@@ -84,7 +84,7 @@ test('random requests of a datanode in the cluster cause no internal error eithe
           ),
         () => {
           const request = next('commitBlockSynchronization') as CommitBlockSynchronizationRequestProto;
-          blockChanges.commitBlockSynchronization(request, told);
+          blockChanges.commitBlockSynchronization(request, callbacks);
         },
       ];
       for (let i = 0; i < REQUESTS; i++) {

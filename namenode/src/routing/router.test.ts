@@ -26,9 +26,9 @@ test('the leader makes a change that a follower received, for the same caller, a
   const group = new TestNamenodeGroup();
   const follower = group.node(2);
   follower.lags = true;
-  const heard = follower.call('mkdirs', mkdirs('/made'), { user: 'alice' });
-  assert.deepEqual(heard.response, { result: true });
-  assert.equal(heard.stateId, group.log.length);
+  const response = follower.call('mkdirs', mkdirs('/made'), { user: 'alice' });
+  assert.deepEqual(response.response, { result: true });
+  assert.equal(response.stateId, group.log.length);
   assert.ok(follower.machine.appliedIndex < group.log.length);
   const info = group.node(1).call('getFileInfo', { src: '/made' });
   assert.equal(info.response?.fs?.owner, 'alice');
@@ -39,16 +39,16 @@ test('the leader makes a change that a follower received, for the same caller, a
 test("a follower returns the leader's error unchanged, with the state id at which the leader refused the call", () => {
   const group = new TestNamenodeGroup();
   group.node(3).lags = true;
-  const heard = group.node(3).call('setOwner', { src: '/', username: 'eve', groupname: '' });
-  assert.equal(heard.refusal?.code, 'AccessControlException');
-  assert.equal(heard.stateId, group.log.length);
+  const response = group.node(3).call('setOwner', { src: '/', username: 'eve', groupname: '' });
+  assert.equal(response.refusal?.code, 'AccessControlException');
+  assert.equal(response.stateId, group.log.length);
 });
 
 test('a read is served by a follower that has applied what its client has seen', () => {
   const group = new TestNamenodeGroup();
   const { stateId } = group.node(2).call('mkdirs', mkdirs('/a'));
-  const heard = exists(group.node(3), '/a', stateId);
-  assert.ok(heard.response?.fs);
+  const response = exists(group.node(3), '/a', stateId);
+  assert.ok(response.response?.fs);
   assert.equal(group.node(3).router.counts.readsServed, 1);
 });
 
@@ -57,12 +57,12 @@ test('a follower that is behind waits until its apply loop has caught up', () =>
   const follower = group.node(2);
   follower.lags = true;
   const { stateId } = group.node(1).call('mkdirs', mkdirs('/a'));
-  const heard = exists(follower, '/a', stateId);
+  const response = exists(follower, '/a', stateId);
   group.clock.advance(90);
-  assert.deepEqual(heard, {});
+  assert.deepEqual(response, {});
   follower.lags = false;
   follower.catchUp();
-  assert.ok(heard.response?.fs);
+  assert.ok(response.response?.fs);
   assert.deepEqual([follower.router.counts.readsBehind, follower.router.counts.readsForwarded], [1, 0]);
   group.clock.advance(1000);
 });
@@ -72,10 +72,10 @@ test('a lagging follower forwards a read to the leader when catching up takes to
   const follower = group.node(2);
   follower.lags = true;
   const { stateId } = group.node(1).call('mkdirs', mkdirs('/a'));
-  const heard = exists(follower, '/a', stateId);
+  const response = exists(follower, '/a', stateId);
   group.clock.advance(101);
-  assert.ok(heard.response?.fs);
-  assert.equal(heard.stateId, group.log.length);
+  assert.ok(response.response?.fs);
+  assert.equal(response.stateId, group.log.length);
   assert.equal(follower.router.counts.readsForwarded, 1);
 });
 
@@ -84,10 +84,10 @@ test('a client without a state id reads, at any replica, everything that any cli
   const follower = group.node(3);
   follower.lags = true;
   group.node(1).call('mkdirs', mkdirs('/a'));
-  const heard = exists(follower, '/a');
-  assert.deepEqual(heard, {});
+  const response = exists(follower, '/a');
+  assert.deepEqual(response, {});
   follower.catchUp(true);
-  assert.ok(heard.response?.fs);
+  assert.ok(response.response?.fs);
   assert.equal(follower.router.counts.readIndexes, 1);
 });
 
@@ -96,10 +96,10 @@ test('msync is served by any replica once it has the newest index', () => {
   const follower = group.node(2);
   follower.lags = true;
   group.node(1).call('mkdirs', mkdirs('/a'));
-  const heard = follower.call('msync', {}, { stateId: 1 });
-  assert.deepEqual(heard, {});
+  const response = follower.call('msync', {}, { stateId: 1 });
+  assert.deepEqual(response, {});
   follower.catchUp(true);
-  assert.equal(heard.stateId, group.log.length);
+  assert.equal(response.stateId, group.log.length);
 });
 
 test('calls are held while there is no leader, and are served by the next leader, whether local or remote', () => {
@@ -133,14 +133,14 @@ test('when no leader is found, the client is told to look for one, with HDFS’s
 test('a change whose response was lost with the leader gets the same response from the next leader', () => {
   const group = new TestNamenodeGroup();
   group.node(1).deaf = true;
-  const heard = group.node(2).call('create', create('/f'), { callId: 9 });
-  assert.deepEqual(heard, {});
+  const response = group.node(2).call('create', create('/f'), { callId: 9 });
+  assert.deepEqual(response, {});
   const made = group.node(3).machine.appliedIndex;
   group.loseLeader();
   group.elect(group.node(3));
-  assert.equal(heard.refusal, undefined);
-  assert.equal(heard.response?.fs?.length, 0);
-  assert.ok((heard.stateId ?? 0) > made);
+  assert.equal(response.refusal, undefined);
+  assert.equal(response.response?.fs?.length, 0);
+  assert.ok((response.stateId ?? 0) > made);
   assert.equal(exists(group.node(2), '/f').response?.fs === undefined, false);
 });
 
@@ -148,10 +148,10 @@ test('a change that is forwarded again is known as a later attempt', () => {
   const group = new TestNamenodeGroup();
   group.node(1).deaf = true;
   const remove = { src: '/out', recursive: true };
-  const heard = group.node(2).call('delete', remove, { callId: 9 });
+  const response = group.node(2).call('delete', remove, { callId: 9 });
   group.loseLeader();
   group.elect(group.node(3));
-  assert.equal(heard.response?.result, false);
+  assert.equal(response.response?.result, false);
   group.node(3).call('create', create('/out'));
   assert.equal(group.node(2).call('delete', remove, { callId: 9 }).refusal?.code, 'RetriableException');
   assert.notEqual(exists(group.node(3), '/out').response?.fs, undefined);
@@ -177,9 +177,9 @@ test('changes in flight at a leader that steps down go to the next, whether they
 test('a call that the retry cache could not recognize is not repeated', () => {
   const group = new TestNamenodeGroup();
   group.flows = false;
-  const heard = group.node(1).call('create', create('/f'), { clientId: new Uint8Array(0), callId: 3 });
+  const response = group.node(1).call('create', create('/f'), { clientId: new Uint8Array(0), callId: 3 });
   group.loseLeader();
-  assert.equal(heard.refusal?.code, 'StandbyException');
+  assert.equal(response.refusal?.code, 'StandbyException');
 });
 
 test('a leader whose lease has expired gives no responses that may be outdated by another leader', () => {
@@ -206,10 +206,10 @@ test("a deposed leader serves no stale responses as a follower before it has app
   group.node(2).hears(group.node(2));
   group.node(2).call('mkdirs', mkdirs('/new'));
   paused.hears(group.node(2));
-  const heard = exists(paused, '/new', 1);
-  assert.deepEqual(heard, {});
+  const response = exists(paused, '/new', 1);
+  assert.deepEqual(response, {});
   paused.catchUp(true);
-  assert.ok(heard.response?.fs);
+  assert.ok(response.response?.fs);
   group.node(2).call('mkdirs', mkdirs('/newer'));
   assert.equal(exists(paused, '/newer', 1).response?.fs, undefined);
 });
@@ -239,8 +239,8 @@ test('if a follower knows only the partial replica of a failed pipeline, the lea
   const [{ storage }] = group.nodes.map(registerDatanode) as [TestDatanode];
   const clientName = 'writer';
   leader.call('create', create('/f'), { callId: 1 });
-  const wishes = { excludeNodes: [], favoredNodes: [], flags: [] };
-  const { b, locs } = leader.call('addBlock', { src: '/f', clientName, ...wishes }).response!.block;
+  const placementHints = { excludeNodes: [], favoredNodes: [], flags: [] };
+  const { b, locs } = leader.call('addBlock', { src: '/f', clientName, ...placementHints }).response!.block;
   const report = ({ blocks }: TestGroupNamenode, uuid: string, status: 'RECEIVING' | 'RECEIVED', stamp: number) => {
     const block = { id: b.blockId as BlockId, stamp: stamp as GenerationStamp, lengthBytes: 5 };
     const entry = { block, status, deleteHint: '', fingerprint: undefined, verified: false };
@@ -258,8 +258,12 @@ test('if a follower knows only the partial replica of a failed pipeline, the lea
   leader.call('updatePipeline', { clientName, oldBlock: b, newBlock: last, ...pipeline }, { callId: 2 });
   report(leader, 'dn', 'RECEIVED', last.generationStamp);
   assert.deepEqual(leader.call('complete', { src: '/f', clientName, last }).response, { result: true });
-  const heard = follower.call('getBlockLocations', { src: '/f', offset: 0, length: 5 }, { stateId: group.log.length });
-  const located = heard.response!.locations!.blocks[0]!;
+  const response = follower.call(
+    'getBlockLocations',
+    { src: '/f', offset: 0, length: 5 },
+    { stateId: group.log.length },
+  );
+  const located = response.response!.locations!.blocks[0]!;
   assert.deepEqual([located.corrupt, located.locs.map(({ id }) => id.datanodeUuid)], [false, ['dn']]);
 });
 
@@ -278,8 +282,8 @@ test('a follower keeps reports of blocks that it has not applied yet, and contin
   const [{ storage }] = group.nodes.map(registerDatanode) as [TestDatanode];
   leader.call('create', create('/f'), { callId: 1 });
   next.lags = true;
-  const wishes = { excludeNodes: [], favoredNodes: [], flags: [] };
-  const { b } = leader.call('addBlock', { src: '/f', clientName: 'writer', ...wishes }).response!.block;
+  const placementHints = { excludeNodes: [], favoredNodes: [], flags: [] };
+  const { b } = leader.call('addBlock', { src: '/f', clientName: 'writer', ...placementHints }).response!.block;
   const block = { id: b.blockId as BlockId, stamp: b.generationStamp as GenerationStamp, lengthBytes: 5 };
   const entry = { block, status: 'RECEIVED', deleteHint: '', fingerprint: undefined, verified: false } as const;
   for (const { blocks } of [leader, next]) {
@@ -313,10 +317,10 @@ test('a leader that has just started lets its clients wait for its datanodes', (
 test('a leader that has just started tells its clients the reason when no datanode registers', () => {
   const group = new TestNamenodeGroup(2);
   group.elect(group.node(2));
-  const heard = group.node(2).call('mkdirs', mkdirs('/here'));
+  const response = group.node(2).call('mkdirs', mkdirs('/here'));
   group.clock.advance(5100);
-  assert.equal(heard.refusal?.code, 'RetriableException');
-  assert.match(String(heard.refusal?.message), /SafeModeException: Cannot create directory/);
+  assert.equal(response.refusal?.code, 'RetriableException');
+  assert.match(String(response.refusal?.message), /SafeModeException: Cannot create directory/);
 });
 
 test('a leader whose lease has expired sends no commands to datanodes, but keeps them', () => {
@@ -338,8 +342,8 @@ test('reading a file at a follower schedules its access time update at the leade
   const group = new TestNamenodeGroup();
   group.node(1).call('create', create('/f'));
   group.clock.advance(3_600_001);
-  const heard = group.node(2).call('getBlockLocations', { src: '/f', offset: 0, length: 1 }, { stateId: 1 });
-  assert.ok(heard.response);
+  const response = group.node(2).call('getBlockLocations', { src: '/f', offset: 0, length: 1 }, { stateId: 1 });
+  assert.ok(response.response);
   group.clock.advance(1000);
   assert.equal(group.node(1).touched.length, 1);
   group.clock.advance(1000);
@@ -376,9 +380,9 @@ test('every replica follows the safe mode of the log', () => {
 test('the number of waiting calls is limited', () => {
   const group = new TestNamenodeGroup();
   group.loseLeader();
-  const heard = Array.from({ length: 101 }, () => group.node(2).call('mkdirs', mkdirs('/a')));
+  const response = Array.from({ length: 101 }, () => group.node(2).call('mkdirs', mkdirs('/a')));
   assert.deepEqual(
-    heard.map(({ refusal }) => refusal?.code).filter((code) => code !== undefined),
+    response.map(({ refusal }) => refusal?.code).filter((code) => code !== undefined),
     ['StandbyException'],
   );
 });
@@ -393,17 +397,17 @@ test('one user has at most half of the calls that wait for the response of the l
 
 test('calls from namenodes of other groups are refused', () => {
   const group = new TestNamenodeGroup();
-  const heard: string[] = [];
+  const response: string[] = [];
   const message = {
     ...{ clusterId: 'CID-1', member: 9, method: 'mkdirs', request: new Uint8Array(0), user: 'root' },
     ...{ clientId: new Uint8Array(0), callId: 1, retryCount: 0, clientAddress: '' },
   };
-  const sink = { reply: () => heard.push('carried out'), fail: ({ code }: { code: string }) => heard.push(code) };
+  const sink = { reply: () => response.push('carried out'), fail: ({ code }: { code: string }) => response.push(code) };
   group.node(1).forwarded.forward(message, sink);
   group.node(1).forwarded.forward({ ...message, member: 2, clusterId: 'CID-2' }, sink);
   group.node(1).forwarded.forward({ ...message, member: 2 }, sink);
   group.node(1).forwarded.forward({ ...message, member: 2, method: 'toString' }, sink);
-  assert.deepEqual(heard, [
+  assert.deepEqual(response, [
     'UnregisteredNodeException',
     'AccessControlException',
     'IOException',

@@ -100,8 +100,8 @@ function yes(): Uint8Array {
 test('the leader gets the complete call, and its response has the id of the state that it was read from', async () => {
   const { calls, member } = await leaderThat(yes);
   const way = link();
-  const heard = await Promise.all(['/a', '/b'].map((src) => forward(way, member, mkdirs(src))));
-  for (const { response, stateId } of heard) {
+  const responses = await Promise.all(['/a', '/b'].map((src) => forward(way, member, mkdirs(src))));
+  for (const { response, stateId } of responses) {
     assert.deepEqual([...(response as Uint8Array)], [...yes()]);
     assert.equal(stateId, 77);
   }
@@ -169,12 +169,12 @@ test('nothing is sent without a filesystem or after closing, and a closed port i
   const closed = link();
   closed.close();
   const gone = { ...member, peer: '127.0.0.1:1' };
-  const heard = [
+  const responses = [
     await forward(link(''), member, mkdirs('/a')),
     await forward(closed, member, mkdirs('/a')),
     await forward(link(), gone, mkdirs('/a')),
   ];
-  for (const { response } of heard) assert.equal((response as HdfsFailure).code, 'ConnectException');
+  for (const { response } of responses) assert.equal((response as HdfsFailure).code, 'ConnectException');
   assert.equal(calls.length, 0);
 });
 

@@ -21,10 +21,10 @@ export function storeContractSuite(name: string, engine: StoreEngineUnderTest): 
       store.write((writer) => {
         writer.put(bytes('b'), bytes('2'));
         writer.put(bytes('a'), bytes('1'));
-        assert.equal(textOf(writer.get(bytes('a'))), '1');
+        assert.equal(decodeUtf8(writer.get(bytes('a'))), '1');
         assert.deepEqual(rowsOf(writer), ['a=1', 'b=2']);
       });
-      assert.equal(textOf(store.get(bytes('b'))), '2');
+      assert.equal(decodeUtf8(store.get(bytes('b'))), '2');
       assert.equal(store.get(bytes('c')), undefined);
       await close(store);
     });
@@ -89,8 +89,8 @@ export function storeContractSuite(name: string, engine: StoreEngineUnderTest): 
       const rows: string[] = [];
       store.range(bytes('a'), bytes('e'), (key, value) => {
         assert.deepEqual(keysOf(store, 'bb', 'z'), ['bb', 'c', 'd', 'e', 'f']);
-        assert.equal(textOf(store.get(bytes('e'))!), 'value of e');
-        return rows.push(`${textOf(key)}=${textOf(value)}`) < 4;
+        assert.equal(decodeUtf8(store.get(bytes('e'))!), 'value of e');
+        return rows.push(`${decodeUtf8(key)}=${decodeUtf8(value)}`) < 4;
       });
       assert.deepEqual(
         rows,
@@ -109,7 +109,7 @@ export function storeContractSuite(name: string, engine: StoreEngineUnderTest): 
         const [from, to] = [bytes('b'), bytes('d')];
         let visited = '';
         const visit = (key: Uint8Array): boolean => {
-          visited += textOf(key);
+          visited += decodeUtf8(key);
           from.set(bytes('a'));
           to.set(bytes('z'));
           return true;
@@ -163,10 +163,10 @@ export function storeContractSuite(name: string, engine: StoreEngineUnderTest): 
       });
       const second = store.snapshot();
       assert.deepEqual(rowsOf(snapshot), before);
-      assert.equal(textOf(snapshot.get(bytes('k2'))), 'old');
-      assert.equal(textOf(second.get(bytes('k1'))), 'new');
+      assert.equal(decodeUtf8(snapshot.get(bytes('k2'))), 'old');
+      assert.equal(decodeUtf8(second.get(bytes('k1'))), 'new');
       assert.equal(second.get(bytes('k2')), undefined);
-      assert.equal(textOf(store.get(bytes('k1'))), 'new');
+      assert.equal(decodeUtf8(store.get(bytes('k1'))), 'new');
       snapshot.close();
       second.close();
       await close(store);
@@ -289,7 +289,7 @@ export function localStoreContractSuite(name: string, engine: LocalEngineUnderTe
       const copy = await reopen(store, copyDirectory);
       assert.deepEqual(rowsOf(copy), before);
       copy.write((writer) => writer.put(bytes('own'), bytes('1')));
-      assert.equal(textOf(copy.get(bytes('own'))), '1');
+      assert.equal(decodeUtf8(copy.get(bytes('own'))), '1');
       assert.equal(store.get(bytes('own')), undefined);
       await close(copy);
       await close(store);
@@ -332,7 +332,7 @@ function bytes(text: string): Buffer {
   return Buffer.from(text);
 }
 
-function textOf(value: Uint8Array | undefined): string | undefined {
+function decodeUtf8(value: Uint8Array | undefined): string | undefined {
   return value === undefined ? undefined : Buffer.from(value).toString();
 }
 

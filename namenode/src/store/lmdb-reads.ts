@@ -93,14 +93,14 @@ export class LmdbReader implements StoreEngineReader {
     const [start, direction] = reverse ? [to, -1] : [from, 1];
     const buffered = new SortedWriteBufferRows(this.buffer, from, to, reverse);
     let isFirst = true;
-    let goesOn = true;
+    let shouldContinue = true;
     /** Visits the buffered rows up to `key`. Returns true if one of them replaces the row on disk. */
     const visitBuffered = (key: Uint8Array | undefined): boolean => {
-      for (let row = buffered.next; goesOn && row !== undefined; row = buffered.next) {
+      for (let row = buffered.next; shouldContinue && row !== undefined; row = buffered.next) {
         const order = key === undefined ? -1 : Buffer.compare(row.key, key) * direction;
         if (order > 0) break;
         buffered.pass();
-        goesOn = row.value === null || visit(row.key, row.value);
+        shouldContinue = row.value === null || visit(row.key, row.value);
         if (order === 0) return true;
       }
       return false;
@@ -119,8 +119,8 @@ export class LmdbReader implements StoreEngineReader {
         if (reverse && order === 0) return true;
       }
       if (reverse ? compareKey(key, 0, key.length, from) < 0 : compareKey(key, 0, key.length, to) >= 0) return false;
-      if (!visitBuffered(key) && goesOn) goesOn = visit(key, value);
-      return goesOn;
+      if (!visitBuffered(key) && shouldContinue) shouldContinue = visit(key, value);
+      return shouldContinue;
     });
     if (isFirst) confirmStart(1);
     visitBuffered(undefined);

@@ -50,16 +50,16 @@ export function removeLmdbStore(directory: string): void {
 }
 
 /**
- * Moves a store, or a directory of stores, to the unused path `aside` at once, and then deletes it there in the
+ * Moves a store, or a directory of stores, to the unused path `removedPath` at once, and then deletes it there in the
  * background, because deleting a large file takes time. The store must not be opened again.
  */
-export function discardLmdbStore(directory: string, aside: string, done: (error: Error | null) => void): void {
+export function discardLmdbStore(directory: string, removedPath: string, done: (error: Error | null) => void): void {
   if (!existsSync(directory)) {
     done(null);
     return;
   }
-  renameSync(directory, aside);
-  rm(aside, { recursive: true, force: true }, done);
+  renameSync(directory, removedPath);
+  rm(removedPath, { recursive: true, force: true }, done);
 }
 
 /** The file in a store's directory that contains the whole store while it is not open. */

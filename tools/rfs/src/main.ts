@@ -11,11 +11,11 @@ const context = {
 
 // The bundle is a script, and scripts cannot wait with `await`. If the command waits for something that can never
 // happen, Node.js ends without a response. The exit code is then the one that Node.js uses for this itself.
-const withoutAnswer = (): void => {
+const onPrematureExit = (): void => {
   process.exitCode = 13;
 };
-process.once('beforeExit', withoutAnswer);
+process.once('beforeExit', onPrematureExit);
 void dispatchCommand(process.argv.slice(2), context).then((code) => {
-  process.off('beforeExit', withoutAnswer);
+  process.off('beforeExit', onPrematureExit);
   process.exitCode = code;
 });

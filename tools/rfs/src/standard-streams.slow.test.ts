@@ -12,9 +12,9 @@ const directory = mkdtempSync(join(tmpdir(), 'rfs-streams-'));
 after(() => rmSync(directory, { recursive: true }));
 
 /** This file is loaded before rfs. At the end it records the flags of the three open streams. */
-const witness = join(directory, 'witness.cjs');
+const probe = join(directory, 'witness.cjs');
 writeFileSync(
-  witness,
+  probe,
   `const { readFileSync, writeFileSync } = require('node:fs');
   const flags = (fd) => /flags:\\s*(\\d+)/.exec(readFileSync('/proc/self/fdinfo/' + fd, 'utf8'))[1];
   process.on('exit', () => writeFileSync(${JSON.stringify(join(directory, 'flags'))}, [0, 1, 2].map(flags).join(' ')));`,
@@ -33,7 +33,7 @@ function deadPipe(): number {
 
 test('no command makes pipes non-blocking that it shares with other processes', () => {
   for (const name of Object.keys(COMMANDS)) {
-    const line = `: | "${process.execPath}" --require "${witness}" "${RFS}" ${name} --help 2>&1 | cat`;
+    const line = `: | "${process.execPath}" --require "${probe}" "${RFS}" ${name} --help 2>&1 | cat`;
     assert.notEqual(spawnSync('sh', ['-c', line], { encoding: 'utf8' }).stdout, '', name);
     const flags = readFileSync(join(directory, 'flags'), 'utf8').split(' ');
     const changed = flags.map((text) => (Number.parseInt(text, 8) & constants.O_NONBLOCK) !== 0);

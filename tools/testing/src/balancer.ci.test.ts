@@ -82,15 +82,15 @@ test('the balancer fills an empty datanode, and only one balancer may run at a t
     await exclude('');
     await until('the figures have come', async () => Math.max(...(await distances())) > 30);
 
-    const stranger = await runRfs(['balancer'], {
+    const unprivileged = await runRfs(['balancer'], {
       HADOOP_CONF_DIR: cluster.description.conf,
       HADOOP_USER_NAME: 'stranger',
     });
     assert.match(
-      stranger.out,
+      unprivileged.out,
       /AccessControlException: Access denied for user stranger\. Superuser privilege is required/,
     );
-    assert.equal(stranger.code, 252);
+    assert.equal(unprivileged.code, 252);
 
     const other = await client.create('/system/balancer.id');
     const refused = await rfs('balancer', '-threshold', `${THRESHOLD}`);

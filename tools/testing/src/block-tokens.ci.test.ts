@@ -23,18 +23,18 @@ const SETTINGS = {
 
 let cluster: ProcessCluster;
 let client: DfsClient;
-let stranger: ReconnectingRpcClient;
+let otherClient: ReconnectingRpcClient;
 
 before(async () => {
   const words = Object.entries(SETTINGS).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
   cluster = await ProcessCluster.start('--datanodes', '2', ...words);
   client = dfsClientOf(cluster);
-  stranger = rpcClientOf(cluster, cluster.rpc, 'mallory');
+  otherClient = rpcClientOf(cluster, cluster.rpc, 'mallory');
 });
 
 after(async () => {
   client.close();
-  stranger.close();
+  otherClient.close();
   await cluster.stop();
 });
 
@@ -72,14 +72,14 @@ test('nobody gets a token for a block of a file that they may not read', async (
   await client.setPermission('/d', 0o777);
   const hasToken = (block: LocatedBlockProto | undefined) => block!.blockToken.password.length > 0;
   const locate = async (src: string, needBlockToken: boolean) => {
-    const { fs } = must(await callAsync(stranger, protocols.client, 'getLocatedFileInfo', { src, needBlockToken }));
+    const { fs } = must(await callAsync(otherClient, protocols.client, 'getLocatedFileInfo', { src, needBlockToken }));
     return fs?.locations?.lastBlock;
   };
   assert.equal(hasToken(await locate('/d/public', true)), true);
   assert.equal(hasToken(await locate('/d/public', false)), false);
   assert.equal(hasToken(await locate('/d/private', true)), false);
   const listing = { src: '/d', startAfter: new Uint8Array(0), needLocation: true };
-  const { dirList } = must(await callAsync(stranger, protocols.client, 'getListing', listing));
+  const { dirList } = must(await callAsync(otherClient, protocols.client, 'getListing', listing));
   assert.deepEqual(
     dirList?.partialListing.map(({ locations }) => hasToken(locations?.lastBlock)),
     [false, false],
@@ -87,15 +87,15 @@ test('nobody gets a token for a block of a file that they may not read', async (
 
   const own = { src: '/d/own', clientName: 'mallory' };
   const file = { masked: { perm: 0o644 }, createFlag: 1, createParent: false, replication: 1, blockSize: BLOCK_BYTES };
-  must(await callAsync(stranger, protocols.client, 'create', { ...own, ...file, cryptoProtocolVersion: [] }));
+  must(await callAsync(otherClient, protocols.client, 'create', { ...own, ...file, cryptoProtocolVersion: [] }));
   const placement = { excludeNodes: [], favoredNodes: [], flags: [] };
-  const { block } = must(await callAsync(stranger, protocols.client, 'addBlock', { ...own, ...placement }));
+  const { block } = must(await callAsync(otherClient, protocols.client, 'addBlock', { ...own, ...placement }));
   const foreign = (await locate('/d/private', false))!.b;
   for (const blk of [block.b, foreign]) {
     const request = { ...own, blk, existings: [], excludes: [], existingStorageUuids: [], numAdditionalNodes: 1 };
-    const added = must(await callAsync(stranger, protocols.client, 'getAdditionalDatanode', request));
+    const added = must(await callAsync(otherClient, protocols.client, 'getAdditionalDatanode', request));
     assert.equal(hasToken(added.block), blk !== foreign);
-    const updated = await callAsync(stranger, protocols.client, 'updateBlockForPipeline', { ...own, block: blk });
+    const updated = await callAsync(otherClient, protocols.client, 'updateBlockForPipeline', { ...own, block: blk });
     assert.equal(!isFailure(updated) && hasToken(updated.block), blk !== foreign);
   }
 
@@ -118,7 +118,7 @@ test('nobody gets a token for a block of a file that they may not read', async (
     [{ length: 10 }, 'InvalidToken', 'InvalidToken', 'AccessControlException'],
   );
 
-  const keys = await callAsync(stranger, protocols.namenode, 'getBlockKeys', {});
+  const keys = await callAsync(otherClient, protocols.namenode, 'getBlockKeys', {});
   assert.equal(isFailure(keys) && keys.code, 'AccessControlException');
 });
 
@@ -135,18 +135,18 @@ test("the name of a client is not enough to use its lease, and ids tell nothing 
   await client.setPermission('/home', 0o700);
   const more = { existings: [], excludes: [], existingStorageUuids: [], numAdditionalNodes: 1 };
   const refusals = await Promise.all([
-    callAsync(stranger, protocols.client, 'updateBlockForPipeline', { block: block.b, clientName }),
-    callAsync(stranger, protocols.client, 'getAdditionalDatanode', { ...file, blk: block.b, ...more }),
-    callAsync(stranger, protocols.client, 'addBlock', { ...file, ...nodes, previous: block.b }),
-    callAsync(stranger, protocols.client, 'abandonBlock', { ...file, holder: clientName, b: block.b }),
-    callAsync(stranger, protocols.client, 'fsync', { ...file, client: clientName, lastBlockLength: 9 }),
-    callAsync(stranger, protocols.client, 'complete', { ...file, last: block.b }),
+    callAsync(otherClient, protocols.client, 'updateBlockForPipeline', { block: block.b, clientName }),
+    callAsync(otherClient, protocols.client, 'getAdditionalDatanode', { ...file, blk: block.b, ...more }),
+    callAsync(otherClient, protocols.client, 'addBlock', { ...file, ...nodes, previous: block.b }),
+    callAsync(otherClient, protocols.client, 'abandonBlock', { ...file, holder: clientName, b: block.b }),
+    callAsync(otherClient, protocols.client, 'fsync', { ...file, client: clientName, lastBlockLength: 9 }),
+    callAsync(otherClient, protocols.client, 'complete', { ...file, last: block.b }),
   ]);
   for (const refusal of refusals) {
     assert.ok(isFailure(refusal) && refusal.code === 'LeaseExpiredException', JSON.stringify(refusal));
     assert.doesNotMatch(refusal.message, /hidden/);
   }
-  const report = await callAsync(stranger, protocols.client, 'reportBadBlocks', { blocks: [block] });
+  const report = await callAsync(otherClient, protocols.client, 'reportBadBlocks', { blocks: [block] });
   assert.equal(isFailure(report) && report.code, 'AccessControlException');
   // The writer keeps the lease, also when the file is no longer hers and she cannot reach it.
   await client.setOwner(src, 'bob', '');

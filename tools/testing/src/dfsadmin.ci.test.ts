@@ -25,7 +25,7 @@ describe('rfs dfsadmin on a cluster', () => {
 
   const rfs = (...words: readonly string[]) => runRfsInProcess(words, { HADOOP_CONF_DIR: cluster.description.conf });
   const admin = (...words: readonly string[]) => rfs('dfsadmin', ...words);
-  const told = async (...words: readonly string[]): Promise<string> => {
+  const outputOf = async (...words: readonly string[]): Promise<string> => {
     const { code, out, err } = await admin(...words);
     assert.equal(err, '', words.join(' '));
     assert.equal(code, 0, words.join(' '));
@@ -34,42 +34,51 @@ describe('rfs dfsadmin on a cluster', () => {
   const ipc = (index: number): string => cluster.description.datanodes[index]!.ipc;
 
   test('-printTopology shows the datanodes in their rack', async () => {
-    assert.match(await told('-printTopology'), /^Rack: \/default-rack\n( {3}[\d.]+:\d+ \(\S+\) In Service\n){2}\n$/);
-    const { racks } = JSON.parse(await told('--json', '-printTopology')) as { racks: { nodes: object[] }[] };
+    assert.match(
+      await outputOf('-printTopology'),
+      /^Rack: \/default-rack\n( {3}[\d.]+:\d+ \(\S+\) In Service\n){2}\n$/,
+    );
+    const { racks } = JSON.parse(await outputOf('--json', '-printTopology')) as { racks: { nodes: object[] }[] };
     assert.equal(racks[0]?.nodes.length, 2);
   });
 
   test('-fetchImage saves an image of Apache with the newest change', async () => {
     await rfs('fs', '-mkdir', '/in-the-image');
-    const { path } = JSON.parse(await told('--json', '-fetchImage', cluster.description.conf)) as { path: string };
+    const { path } = JSON.parse(await outputOf('--json', '-fetchImage', cluster.description.conf)) as { path: string };
     assert.match(path, /\/fsimage_\d{19}$/);
     assert.match(readFileSync(path, 'latin1'), /^HDFSIMG1.*in-the-image/s);
   });
 
   test('-report shows only the lists that were asked for', async () => {
-    assert.match(await told('-report', '-dead'), /-\nDead datanodes \(0\):\n\n$/);
-    assert.match(await told('-report', '-live'), /\nLive datanodes \(2\):\n\nName: /);
+    assert.match(await outputOf('-report', '-dead'), /-\nDead datanodes \(0\):\n\n$/);
+    assert.match(await outputOf('-report', '-live'), /\nLive datanodes \(2\):\n\nName: /);
   });
 
   test('a datanode shows its details, and sends a block report on request', async () => {
     assert.match(
-      await told('-getDatanodeInfo', ipc(0)),
+      await outputOf('-getDatanodeInfo', ipc(0)),
       /^Uptime: \d+, Software version: \S+, Config version: core-\S+\n$/,
     );
-    assert.match(await told('-getVolumeReport', ipc(0)), /^Active Volumes : 1\n\nDirectory: .+\nStorageType: DISK\n/);
-    assert.equal(await told('-triggerBlockReport', ipc(0)), `Triggering a full block report on ${ipc(0)}.\n`);
+    assert.match(
+      await outputOf('-getVolumeReport', ipc(0)),
+      /^Active Volumes : 1\n\nDirectory: .+\nStorageType: DISK\n/,
+    );
+    assert.equal(await outputOf('-triggerBlockReport', ipc(0)), `Triggering a full block report on ${ipc(0)}.\n`);
     assert.equal(
-      await told('-triggerBlockReport', '-incremental', ipc(0), '-namenode', cluster.rpc),
+      await outputOf('-triggerBlockReport', '-incremental', ipc(0), '-namenode', cluster.rpc),
       `Triggering an incremental block report on ${ipc(0)} to namenode ${cluster.rpc}.\n`,
     );
-    assert.equal(await told('-evictWriters', ipc(0)), `Requested writer eviction to datanode ${ipc(0)}\n`);
+    assert.equal(await outputOf('-evictWriters', ipc(0)), `Requested writer eviction to datanode ${ipc(0)}\n`);
   });
 
   test('every datanode gets the balancer bandwidth with a heartbeat', async () => {
-    assert.equal(await told('-setBalancerBandwidth', '20m'), 'Balancer bandwidth is set to 20971520\n');
+    assert.equal(await outputOf('-setBalancerBandwidth', '20m'), 'Balancer bandwidth is set to 20971520\n');
     for (const index of [0, 1]) {
       const wanted = 'Balancer bandwidth is 20971520 bytes per second.\n';
-      await until(`datanode ${index} has it`, async () => (await told('-getBalancerBandwidth', ipc(index))) === wanted);
+      await until(
+        `datanode ${index} has it`,
+        async () => (await outputOf('-getBalancerBandwidth', ipc(index))) === wanted,
+      );
     }
   });
 
@@ -77,12 +86,12 @@ describe('rfs dfsadmin on a cluster', () => {
     const shown = async (path: string) => (await rfs('fs', '-count', '-q', path)).out.trim().split(/ +/).slice(0, 4);
     await rfs('fs', '-mkdir', '/large');
     for (const quota of ['4611686018427387904', '8070450532247928832', '9223372036854775806']) {
-      assert.equal(await told('-setQuota', quota, '/large'), '');
-      assert.equal(await told('-setSpaceQuota', quota, '/large'), '');
+      assert.equal(await outputOf('-setQuota', quota, '/large'), '');
+      assert.equal(await outputOf('-setSpaceQuota', quota, '/large'), '');
       assert.deepEqual(await shown('/large'), [quota, String(BigInt(quota) - 1n), quota, quota]);
     }
-    assert.equal(await told('-setQuota', '10', '/large'), '');
-    assert.equal(await told('-setQuota', '9223372036854775807', '/large'), '');
+    assert.equal(await outputOf('-setQuota', '10', '/large'), '');
+    assert.equal(await outputOf('-setQuota', '9223372036854775807', '/large'), '');
     assert.deepEqual((await shown('/large')).slice(0, 2), ['10', '9']);
     assert.equal((await shown('/'))[0], '9223372036854775807');
     await rfs('fs', '-rm', '-r', '/large');
@@ -99,10 +108,10 @@ describe('rfs dfsadmin on a cluster', () => {
         /The NameSpace quota .* is exceeded: quota=1/,
       );
     }
-    assert.equal(await told('-clrQuota', '/q*'), '');
-    assert.equal(await told('-setSpaceQuota', '1g', '/q1'), '');
+    assert.equal(await outputOf('-clrQuota', '/q*'), '');
+    assert.equal(await outputOf('-setSpaceQuota', '1g', '/q1'), '');
     assert.match((await rfs('fs', '-count', '-q', '/q1')).out, /none +inf +1073741824 +1073741824/);
-    assert.equal(await told('-clrSpaceQuota', '/q1'), '');
+    assert.equal(await outputOf('-clrSpaceQuota', '/q1'), '');
     assert.match((await rfs('fs', '-count', '-q', '/q1')).out, /none +inf +none +inf/);
   });
 
@@ -110,7 +119,7 @@ describe('rfs dfsadmin on a cluster', () => {
     const fs = (...words: readonly string[]) => rfs('fs', '-D', 'fs.trash.interval=10', ...words);
     assert.equal((await fs('-mkdir', '-p', '/snap/d')).code, 0);
     assert.equal((await fs('-touchz', '/snap/d/f')).code, 0);
-    await told('-allowSnapshot', '/snap');
+    await outputOf('-allowSnapshot', '/snap');
     assert.match((await fs('-ls', '-d', '/snap/.Trash')).out, /^drwxrwxrwt /);
     assert.equal((await fs('-rm', '/snap/d/f')).code, 0);
     const user = userInfo().username;
@@ -132,22 +141,22 @@ describe('rfs dfsadmin on a cluster', () => {
     const full = await admin('-disallowSnapshot', '/snap');
     assert.match(full.err, /Found non-empty trash root at \/snap\/\.Trash\. Rename or delete it, then try again\./);
     assert.equal((await fs('-rm', '-r', '-skipTrash', trash)).code, 0);
-    await told('-disallowSnapshot', '/snap');
+    await outputOf('-disallowSnapshot', '/snap');
     assert.equal((await fs('-ls', '-C', '/snap')).out, '/snap/d\n');
   });
 
   test('open files are listed under a path', async () => {
     const empty = 'Client Host         \tClient Name         \tOpen File Path\n';
-    assert.equal(await told('-listOpenFiles'), empty);
-    assert.equal(await told('-listOpenFiles', '-path', '/q1'), empty);
-    assert.deepEqual(JSON.parse(await told('-listOpenFiles', '--json')), { files: [] });
+    assert.equal(await outputOf('-listOpenFiles'), empty);
+    assert.equal(await outputOf('-listOpenFiles', '-path', '/q1'), empty);
+    assert.deepEqual(JSON.parse(await outputOf('-listOpenFiles', '--json')), { files: [] });
   });
 
   test('-metasave writes a file next to the namenode log', async () => {
     const put = await rfs('fs', '-D', 'dfs.replication=3', '-put', process.argv[1] as string, '/few');
     assert.equal(put.code, 0, put.err);
     assert.equal(
-      await told('-metasave', 'meta.txt'),
+      await outputOf('-metasave', 'meta.txt'),
       `Created metasave file meta.txt in the log directory of namenode hdfs://${cluster.rpc}\n`,
     );
     const dir = cluster.description.namenodes[0]?.dir as string;
@@ -167,22 +176,22 @@ describe('rfs dfsadmin on a cluster', () => {
     const early = await admin('-saveNamespace');
     assert.equal(early.err, 'saveNamespace: Safe mode should be turned ON in order to create namespace image.\n');
     assert.equal(early.code, 255);
-    await told('-safemode', 'enter');
-    assert.equal(await told('-saveNamespace'), 'Save namespace successful\n');
-    await told('-safemode', 'leave');
-    assert.equal(await told('-refreshNodes'), 'Refresh nodes successful\n');
+    await outputOf('-safemode', 'enter');
+    assert.equal(await outputOf('-saveNamespace'), 'Save namespace successful\n');
+    await outputOf('-safemode', 'leave');
+    assert.equal(await outputOf('-refreshNodes'), 'Refresh nodes successful\n');
     for (const idle of ['-rollEdits', '-finalizeUpgrade']) {
       const { code, out, err } = await admin(idle);
       assert.deepEqual([code, out], [255, '']);
       assert.match(err, /cannot be rolled|is finalized automatically/);
     }
-    assert.equal(await told('-upgrade', 'query'), 'Upgrade finalized\n');
-    assert.equal(await told('-refreshUserToGroupsMappings'), 'Refresh user to groups mapping successful\n');
-    assert.equal(await told('-refreshServiceAcl'), 'Refresh service acl successful\n');
-    assert.equal(await told('-refreshCallQueue'), 'Refresh call queue successful\n');
-    assert.equal(await told('-restoreFailedStorage', 'check'), 'restoreFailedStorage is set to false\n');
+    assert.equal(await outputOf('-upgrade', 'query'), 'Upgrade finalized\n');
+    assert.equal(await outputOf('-refreshUserToGroupsMappings'), 'Refresh user to groups mapping successful\n');
+    assert.equal(await outputOf('-refreshServiceAcl'), 'Refresh service acl successful\n');
+    assert.equal(await outputOf('-refreshCallQueue'), 'Refresh call queue successful\n');
+    assert.equal(await outputOf('-restoreFailedStorage', 'check'), 'restoreFailedStorage is set to false\n');
     assert.match(
-      await told('-rollingUpgrade'),
+      await outputOf('-rollingUpgrade'),
       /^QUERY rolling upgrade \.\.\.\nThere is no rolling upgrade in progress/,
     );
   });
@@ -204,18 +213,21 @@ describe('rfs dfsadmin on a cluster', () => {
   });
 
   test('-reconfig lists what can change, starts a reconfiguration and shows its status', async () => {
-    const properties = (type: string, address: string) => told('-reconfig', type, address, 'properties');
+    const properties = (type: string, address: string) => outputOf('-reconfig', type, address, 'properties');
     assert.match(await properties('datanode', ipc(0)), /properties:\n(\S+\n)*dfs.datanode.data.dir\n/);
     assert.equal(
-      await told('-reconfig', 'datanode', ipc(0), 'start'),
+      await outputOf('-reconfig', 'datanode', ipc(0), 'start'),
       `Started reconfiguration task on node [${ipc(0)}].\n`,
     );
-    assert.match(await told('-reconfig', 'datanode', ipc(0), 'status'), /: started at \S+ and finished at \S+\.\n$/);
+    assert.match(
+      await outputOf('-reconfig', 'datanode', ipc(0), 'status'),
+      /: started at \S+ and finished at \S+\.\n$/,
+    );
 
     assert.match(await properties('namenode', cluster.rpc), /properties:\n(\S+\n)*fs.protected.directories\n/);
-    const status = () => told('-reconfig', 'namenode', cluster.rpc, 'status');
+    const status = () => outputOf('-reconfig', 'namenode', cluster.rpc, 'status');
     assert.equal(await status(), `Reconfiguring status for node [${cluster.rpc}]: no task was found.\n`);
-    await told('-reconfig', 'namenode', cluster.rpc, 'start');
+    await outputOf('-reconfig', 'namenode', cluster.rpc, 'start');
     assert.match(await status(), /: started at \S+ and finished at \S+\.\n$/);
 
     const all = await admin('-reconfig', 'datanode', 'livenodes', 'status');
@@ -245,7 +257,7 @@ describe('rfs dfsadmin on a cluster', () => {
   });
 
   test('a datanode shuts down on request', async () => {
-    assert.equal(await told('-shutdownDatanode', ipc(1)), `Submitted a shutdown request to datanode ${ipc(1)}\n`);
+    assert.equal(await outputOf('-shutdownDatanode', ipc(1)), `Submitted a shutdown request to datanode ${ipc(1)}\n`);
     await until('it refuses calls', async () => (await admin('-getDatanodeInfo', ipc(1))).code === 255);
     const gone = await admin('-getDatanodeInfo', ipc(1));
     assert.match(gone.err, /^getDatanodeInfo: Datanode unreachable\. java\.net\.ConnectException: /);

@@ -34,11 +34,11 @@ async function kill({ pid }: { readonly pid: number }): Promise<void> {
 test('a single namenode whose directory is empty creates no file system while a datanode has one', async (t) => {
   const { namenodes, datanodes, started } = await clusterOf(t, '--datanodes', '1');
   const [namenode, datanode] = [namenodes[0]!, datanodes[0]!];
-  const [name, aside] = [join(namenode.dir, 'name'), join(namenode.dir, 'aside')];
+  const [name, movedPath] = [join(namenode.dir, 'name'), join(namenode.dir, 'aside')];
   const conf = ['--conf', join(namenode.dir, 'conf')];
   const refusal = async (...words: string[]) => (await runRfs(['namenode', ...conf, ...LONG_WAIT, ...words])).err;
   await kill(namenode);
-  renameSync(name, aside);
+  renameSync(name, movedPath);
   assert.match(await refusal(), /is empty, but the datanode at .* has an earlier file system/);
 
   await kill(datanode);

@@ -21,7 +21,7 @@ const LANES = 6;
 class Load {
   changes = 0;
   private readonly client: DfsClient;
-  private going = true;
+  private isRunning = true;
   private readonly ended: Promise<unknown>;
 
   constructor(client: DfsClient) {
@@ -30,13 +30,13 @@ class Load {
   }
 
   async stop(): Promise<void> {
-    this.going = false;
+    this.isRunning = false;
     await this.ended;
   }
 
   private async run(lane: number): Promise<void> {
     const { client } = this;
-    for (let number = 0; this.going; number++) {
+    for (let number = 0; this.isRunning; number++) {
       const directory = `/load/${lane}/${number % 7}`;
       const path = `${directory}/${number}`;
       const writer = await client.create(path, { createParent: true, overwrite: true });

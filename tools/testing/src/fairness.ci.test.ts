@@ -12,10 +12,18 @@ import { ProcessCluster, rpcClientOf, runRfs, STABLE_LEADER_ARGS, until } from '
 describe('three namenodes that several users share', () => {
   let cluster: ProcessCluster;
   before(async () => {
-    const patient = [...STABLE_LEADER_ARGS, '-D', 'rfs.namenode.held-call.timeout=30s'];
+    const longTimeoutArgs = [...STABLE_LEADER_ARGS, '-D', 'rfs.namenode.held-call.timeout=30s'];
     const oneFile = ['-D', 'rfs.namenode.open-files.max-per-user=1'];
     const oneCall = ['-D', 'rfs.rpc.connection.calls.max=1'];
-    cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...patient, ...oneFile, ...oneCall);
+    cluster = await ProcessCluster.start(
+      '--namenodes',
+      '3',
+      '--datanodes',
+      '1',
+      ...longTimeoutArgs,
+      ...oneFile,
+      ...oneCall,
+    );
   });
   after(() => cluster.stop());
 

@@ -21,8 +21,8 @@ const BLOCK_BYTES = 1024 * 1024;
 const BYTES = Buffer.from(seededRandom(1).bytes(2.5 * BLOCK_BYTES));
 const HALF = 1.3 * BLOCK_BYTES;
 // On a busy machine a leader election may take seconds.
-const PATIENT = ['-D', 'rfs.namenode.held-call.timeout=30s'];
-const SETTINGS = [...PATIENT, '-D', `dfs.blocksize=${BLOCK_BYTES}`, '-D', 'dfs.replication=2'];
+const LONG_TIMEOUT_ARGS = ['-D', 'rfs.namenode.held-call.timeout=30s'];
+const SETTINGS = [...LONG_TIMEOUT_ARGS, '-D', `dfs.blocksize=${BLOCK_BYTES}`, '-D', 'dfs.replication=2'];
 /** Number of acknowledged changes before and after the leader is killed. */
 const PER_ROUND = 1500;
 const FIRST_CALL_ID = 10_000;
@@ -114,9 +114,9 @@ test('a leader that was paused gives no outdated answers when it continues', asy
     suspendProcess(paused.pid);
     const directory = { src: '/new', masked: { perm: 0o755 }, createParent: true };
     assert.deepEqual(await callAsync(other, protocols.client, 'mkdirs', directory), { result: true });
-    const asked = callers.map((caller) => callAsync(caller, protocols.client, 'getFileInfo', { src: '/new' }));
+    const pendingCalls = callers.map((caller) => callAsync(caller, protocols.client, 'getFileInfo', { src: '/new' }));
     resumeProcess(paused.pid);
-    for (const answer of await Promise.all(asked)) {
+    for (const answer of await Promise.all(pendingCalls)) {
       assert.ok(!isFailure(answer), String(answer));
       assert.ok(answer.fs !== undefined, 'an old answer');
     }
@@ -159,8 +159,8 @@ test('when answers are lost with the leader, the next leader gives the same answ
     const again = await Promise.all(numbers.map((i) => remove(toOther, i, 1)));
     for (const [i, answer] of again.entries()) assert.deepEqual(answer, { result: true }, `delete ${i}: ${known[i]}`);
     // A call with a new id is executed. As a first attempt, it could be refused as a copy of a hedged call.
-    const anew = await remove(toOther, 0, 1, FIRST_CALL_ID + numbers.length);
-    assert.deepEqual(anew, { result: false });
+    const newCall = await remove(toOther, 0, 1, FIRST_CALL_ID + numbers.length);
+    assert.deepEqual(newCall, { result: false });
     t.diagnostic(`${known.filter((each) => !each).length} of ${known.length} answers were lost`);
   } finally {
     for (const each of [toLeader, toOther]) each.close();

@@ -47,7 +47,7 @@ function digest(pieces: readonly Uint8Array[]): string {
 }
 
 /** A cluster with some files, and the checks on it. */
-class Patient {
+class HealingCluster {
   readonly cluster: ProcessCluster;
   readonly client: DfsClient;
   private readonly rpc: ReturnType<typeof rpcClientOf>;
@@ -63,7 +63,7 @@ class Patient {
 
   static async start(datanodes: number, settings: Readonly<Record<string, string>>, ...words: string[]) {
     const all = Object.entries({ ...QUICK, ...settings }).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
-    return new Patient(await ProcessCluster.start('--datanodes', String(datanodes), ...words, ...all));
+    return new HealingCluster(await ProcessCluster.start('--datanodes', String(datanodes), ...words, ...all));
   }
 
   async write(file: number): Promise<void> {
@@ -190,49 +190,49 @@ function flipByte(path: string): void {
 }
 
 test('two of four datanodes are lost, one after the other: no read fails, and all replicas are replaced', async () => {
-  const patient = await Patient.start(4, {}, '--no-restart');
+  const healing = await HealingCluster.start(4, {}, '--no-restart');
   try {
-    for (let file = 0; file < FILES; file++) await patient.write(file);
-    patient.beginReading();
-    const directories = patient.cluster.description.datanodes.map(({ dir }) => dir);
-    for (const { pid, dir } of patient.cluster.description.datanodes.slice(0, 2)) {
-      await patient.untilWhole(directories);
+    for (let file = 0; file < FILES; file++) await healing.write(file);
+    healing.beginReading();
+    const directories = healing.cluster.description.datanodes.map(({ dir }) => dir);
+    for (const { pid, dir } of healing.cluster.description.datanodes.slice(0, 2)) {
+      await healing.untilWhole(directories);
       killHard(pid);
       rmSync(dir, { recursive: true });
       directories.shift();
     }
-    await patient.untilWhole(directories);
-    await patient.endReading();
-    await patient.fsck();
+    await healing.untilWhole(directories);
+    await healing.endReading();
+    await healing.fsck();
   } finally {
-    await patient.end();
+    await healing.end();
   }
 });
 
 test('a byte is flipped in every replica of a datanode: the scanner finds them all, and all are replaced', async () => {
-  const patient = await Patient.start(3, { 'dfs.datanode.scan.period.hours': '2s' }, '--no-restart');
+  const healing = await HealingCluster.start(3, { 'dfs.datanode.scan.period.hours': '2s' }, '--no-restart');
   try {
-    for (let file = 0; file < FILES; file++) await patient.write(file);
-    const { datanodes } = patient.cluster.description;
-    await until('two replicas everywhere', () => patient.isWhole());
-    const spoilt = replicasIn(datanodes[0]?.dir as string);
-    assert.ok(spoilt.length > 3);
-    for (const path of spoilt) flipByte(path);
-    await patient.untilWhole(datanodes.map(({ dir }) => dir));
+    for (let file = 0; file < FILES; file++) await healing.write(file);
+    const { datanodes } = healing.cluster.description;
+    await until('two replicas everywhere', () => healing.isWhole());
+    const corrupted = replicasIn(datanodes[0]?.dir as string);
+    assert.ok(corrupted.length > 3);
+    for (const path of corrupted) flipByte(path);
+    await healing.untilWhole(datanodes.map(({ dir }) => dir));
     const beans = await fetch(`http://${datanodes[0]?.http}/jmx?qry=Hadoop:service=DataNode,name=DataNodeActivity*`);
     const { BlockVerificationFailures: failures } = ((await beans.json()) as { beans: Record<string, number>[] })
       .beans[0]!;
-    assert.ok((failures as number) >= spoilt.length, `${failures} of ${spoilt.length} are counted`);
-    await patient.fsck();
+    assert.ok((failures as number) >= corrupted.length, `${failures} of ${corrupted.length} are counted`);
+    await healing.fsck();
   } finally {
-    await patient.end();
+    await healing.end();
   }
 });
 
 test('one of two volumes fails under load: the datanode continues, and all replicas are replaced', async () => {
-  const patient = await Patient.start(3, { 'dfs.datanode.failed.volumes.tolerated': '-1' });
+  const healing = await HealingCluster.start(3, { 'dfs.datanode.failed.volumes.tolerated': '-1' });
   try {
-    const [first] = patient.cluster.description.datanodes;
+    const [first] = healing.cluster.description.datanodes;
     const { dir, pid } = first!;
     const conf = join(dir, 'conf', 'hdfs-site.xml');
     const second = join(dir, 'data2');
@@ -240,24 +240,24 @@ test('one of two volumes fails under load: the datanode continues, and all repli
     const one = /(<name>dfs\.datanode\.data\.dir<\/name>\s*<value>)([^<]*)/;
     writeFileSync(conf, site.replace(one, `$1$2,file://${second}`));
     killHard(pid);
-    const restarted = () => patient.cluster.now().datanodes[0]?.pid !== pid;
+    const restarted = () => healing.cluster.now().datanodes[0]?.pid !== pid;
     await until('it runs with two volumes', restarted);
-    for (let file = 0; file < FILES; file++) await patient.write(file);
-    await until('two replicas everywhere', () => patient.isWhole());
+    for (let file = 0; file < FILES; file++) await healing.write(file);
+    await until('two replicas everywhere', () => healing.isWhole());
     await until('the second volume has replicas', () => replicasIn(second).length > 0);
 
-    patient.beginReading();
-    const now = patient.cluster.now().datanodes[0]?.pid as number;
+    healing.beginReading();
+    const now = healing.cluster.now().datanodes[0]?.pid as number;
     renameSync(join(second, 'current'), join(dir, 'gone'));
     writeFileSync(join(second, 'current'), 'not a directory');
-    for (let file = FILES; file < FILES + 4; file++) await patient.write(file);
-    const { datanodes } = patient.cluster.description;
-    await patient.untilWhole(datanodes.map((datanode) => join(datanode.dir, 'data')));
-    await patient.endReading();
-    assert.equal(patient.cluster.now().datanodes[0]?.pid, now, 'the datanode has not ended');
-    await patient.fsck();
+    for (let file = FILES; file < FILES + 4; file++) await healing.write(file);
+    const { datanodes } = healing.cluster.description;
+    await healing.untilWhole(datanodes.map((datanode) => join(datanode.dir, 'data')));
+    await healing.endReading();
+    assert.equal(healing.cluster.now().datanodes[0]?.pid, now, 'the datanode has not ended');
+    await healing.fsck();
   } finally {
-    await patient.end();
+    await healing.end();
   }
 });
 
@@ -266,12 +266,12 @@ test('a datanode that hangs in the middle of a pipeline and of a read does not s
     'dfs.client.socket-timeout': '2000',
     'dfs.client.block.write.replace-datanode-on-failure.policy': 'NEVER',
   };
-  const patient = await Patient.start(3, settings, '--no-restart');
-  const { client } = patient;
+  const healing = await HealingCluster.start(3, settings, '--no-restart');
+  const { client } = healing;
   const stopped: number[] = [];
   try {
-    for (let file = 0; file < 2; file++) await patient.write(file);
-    const { datanodes } = patient.cluster.description;
+    for (let file = 0; file < 2; file++) await healing.write(file);
+    const { datanodes } = healing.cluster.description;
     const pidAt = (port: number) => datanodes.find(({ data }) => data.endsWith(`:${port}`))?.pid as number;
     const hangFirst = async (path: string, offset: number): Promise<number> => {
       const { blocks } = await client.blockLocations(path, offset, 1);
@@ -291,7 +291,7 @@ test('a datanode that hangs in the middle of a pipeline and of a read does not s
     for await (const piece of (await client.open('/hung')).stream()) pieces.push(Uint8Array.from(piece));
     assert.equal(digest(pieces), digest([bytes]));
     resumeProcess(pid);
-    await until('two replicas everywhere', () => patient.isWhole());
+    await until('two replicas everywhere', () => healing.isWhole());
 
     const read: Uint8Array[] = [];
     for await (const piece of (await client.open('/file1')).stream()) {
@@ -301,6 +301,6 @@ test('a datanode that hangs in the middle of a pipeline and of a read does not s
     assert.equal(digest(read), digest([bytesOf(1)]));
   } finally {
     for (const pid of stopped) resumeProcess(pid);
-    await patient.end();
+    await healing.end();
   }
 });

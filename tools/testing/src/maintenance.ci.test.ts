@@ -33,7 +33,7 @@ test('replicas of a datanode in maintenance, alive or dead, are replaced only af
   const client = dfsClientOf(cluster);
   const away = cluster.description.datanodes[0];
   assert.ok(away !== undefined);
-  const tell = async (adminState: string, maintenanceExpireTimeInMS?: number): Promise<void> => {
+  const setAdminState = async (adminState: string, maintenanceExpireTimeInMS?: number): Promise<void> => {
     const [hostName, port] = away.data.split(':');
     writeFileSync(hosts, JSON.stringify([{ hostName, port: Number(port), adminState, maintenanceExpireTimeInMS }]));
     assert.deepEqual(await callAsync(rpc, protocols.client, 'refreshNodes', {}), {});
@@ -67,7 +67,7 @@ test('replicas of a datanode in maintenance, alive or dead, are replaced only af
       'all replicas are there',
       async () => (await lacking()) === 0 && (await serving()).every((n) => n === 2),
     );
-    await tell('IN_MAINTENANCE');
+    await setAdminState('IN_MAINTENANCE');
     await until('it is in maintenance', () => among(Report.IN_MAINTENANCE));
     const inMaintenance = await serving();
     assert.ok(inMaintenance.some((count) => count === 1) && inMaintenance.every((count) => count > 0));
@@ -80,7 +80,7 @@ test('replicas of a datanode in maintenance, alive or dead, are replaced only af
       for await (const piece of (await client.open(`/file${file}`)).stream()) read += piece.length;
       assert.equal(read, FILE_BYTES);
     }
-    await tell('IN_MAINTENANCE', Date.now() + 1000);
+    await setAdminState('IN_MAINTENANCE', Date.now() + 1000);
     await until('what it had is elsewhere', async () => (await serving()).every((count) => count === 2));
     assert.equal(await lacking(), 0);
     assert.equal(await among(Report.IN_MAINTENANCE), false);

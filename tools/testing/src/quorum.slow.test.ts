@@ -30,7 +30,7 @@ class Load {
   readonly client: DfsClient;
   readonly made: string[] = [];
   longestMs = 0;
-  private going = true;
+  private isRunning = true;
   private readonly ended: Promise<void>;
 
   constructor(cluster: ProcessCluster) {
@@ -43,7 +43,7 @@ class Load {
 
   /** Checks that every acknowledged change is there. */
   async check(): Promise<void> {
-    this.going = false;
+    this.isRunning = false;
     await this.ended;
     const present = new Set<string>();
     for await (const { path } of this.client.list('/load')) present.add(path);
@@ -54,13 +54,13 @@ class Load {
   }
 
   /** Resolves when some more changes have been acknowledged. */
-  async goesOn(): Promise<void> {
+  async awaitProgress(): Promise<void> {
     const from = this.made.length;
     await until('changes go on', () => this.made.length >= from + 10);
   }
 
   private async run(): Promise<void> {
-    while (this.going) {
+    while (this.isRunning) {
       const path = `/load/${this.made.length}`;
       const startedMs = performance.now();
       await this.client.mkdirs(path, 0o755, true);
@@ -75,8 +75,8 @@ async function whole(cluster: ProcessCluster, count: number): Promise<readonly R
   let members: readonly RaftMemberStatusJson[] = [];
   await until('the group is whole', async () => {
     members = await fetchRaftMembers(cluster);
-    const well = members.filter(({ votes, lag, state }) => votes && (lag ?? 1) < 100 && state !== 'unreachable');
-    return well.length === count && members.length === count && members.some(({ state }) => state === 'active');
+    const healthy = members.filter(({ votes, lag, state }) => votes && (lag ?? 1) < 100 && state !== 'unreachable');
+    return healthy.length === count && members.length === count && members.some(({ state }) => state === 'active');
   });
   return members;
 }
@@ -99,10 +99,10 @@ test('three namenodes: changes continue when the leader is killed, hangs, or tra
   const load = new Load(cluster);
   try {
     assert.deepEqual(cluster.description.namenodes.map(({ state }) => state).sort(), ['active', 'standby', 'standby']);
-    await load.goesOn();
+    await load.awaitProgress();
     const killed = await activeOf(cluster);
     killHard(killed.pid);
-    await load.goesOn();
+    await load.awaitProgress();
     assert.ok(load.longestMs < LONGEST_MS, `a change took ${load.longestMs} ms`);
     assert.notEqual((await activeOf(cluster)).id, killed.id);
     await whole(cluster, 3);
@@ -111,18 +111,18 @@ test('three namenodes: changes continue when the leader is killed, hangs, or tra
     const hanging = await activeOf(cluster);
     suspendProcess(hanging.pid);
     // The client may be connected to the leader that hangs.
-    await load.goesOn();
+    await load.awaitProgress();
     assert.ok(load.longestMs < LONGEST_MS, `a change took ${load.longestMs} ms`);
     await until('another one leads', async () => (await activeOf(cluster)).id !== hanging.id);
     resumeProcess(hanging.pid);
-    await load.goesOn();
+    await load.awaitProgress();
     await whole(cluster, 3);
 
     const before = (await activeOf(cluster)).id;
     load.longestMs = 0;
     const { code, err } = await runRfs(['haadmin', '-transfer'], { HADOOP_CONF_DIR: cluster.description.conf });
     assert.equal(code, 0, err);
-    await load.goesOn();
+    await load.awaitProgress();
     assert.notEqual((await activeOf(cluster)).id, before);
     await load.check();
   } finally {
@@ -141,7 +141,7 @@ test('three namenodes are restarted one after another, and no client notices', a
       requestProcessStop(before);
       await until(`${id} is back`, () => pidOf() !== before && pidOf() !== 0);
       await whole(cluster, 3);
-      await load.goesOn();
+      await load.awaitProgress();
     }
     assert.ok(load.longestMs < LONGEST_MS, `a change took ${load.longestMs} ms`);
     await load.check();
@@ -155,19 +155,19 @@ test('two namenodes and a journal node: one namenode loses its disk and comes ba
   const cluster = await ProcessCluster.start('--namenodes', '2+1', '--datanodes', '0');
   const load = new Load(cluster);
   try {
-    await load.goesOn();
+    await load.awaitProgress();
     const ids = (await whole(cluster, 3)).map(({ id }) => id);
     const lost = await activeOf(cluster);
     rmSync(join(lost.dir, 'name'), { recursive: true });
     killHard(lost.pid);
-    await load.goesOn();
+    await load.awaitProgress();
     assert.ok(load.longestMs < LONGEST_MS, `a change took ${load.longestMs} ms`);
     const members = await whole(cluster, 3);
     assert.ok(!ids.includes(members.find(({ name }) => name === lost.id)?.id as number), 'it has a new Raft id');
 
     const journal = cluster.now().namenodes.find(({ state }) => state === 'journal');
     killHard(journal?.pid as number);
-    await load.goesOn();
+    await load.awaitProgress();
     await whole(cluster, 3);
     await load.check();
   } finally {

@@ -79,13 +79,13 @@ function fileOf(content: string): Partial<DfsDataClient> {
 /** A file that is being written, and how its writing ended. */
 function target() {
   const state = { content: '', ended: '' };
-  let told: () => void = () => undefined;
+  let notify: () => void = () => undefined;
   const ended = new Promise<void>((resolve) => {
-    told = resolve;
+    notify = resolve;
   });
   const end = (how: string): void => {
     state.ended = how;
-    told();
+    notify();
   };
   const file = {
     write: async (bytes: Uint8Array) => {
@@ -293,11 +293,11 @@ const UPLOAD =
 test('a client that sent Expect is told to continue after the file was created', async () => {
   const { files, state } = target();
   const { port } = await startEndpoint(files);
-  let asked = false;
+  let isRequested = false;
   const text = await raw(port, UPLOAD, (so_far, end) => {
     if (so_far.includes(' 201 ')) end();
-    else if (!asked) end('hello');
-    asked = true;
+    else if (!isRequested) end('hello');
+    isRequested = true;
   });
   assert.match(text, /^HTTP\/1\.1 100 Continue\r\n\r\nHTTP\/1\.1 201 Created/);
   assert.equal(state.content, 'hello');

@@ -3,51 +3,51 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { OpenFileCache, type SharedReadableFile } from './open-file-cache.js';
 
-function files(isClosed = true): { files: OpenFileCache; clock: VirtualClock; asked: string[] } {
+function files(isClosed = true): { files: OpenFileCache; clock: VirtualClock; lookups: string[] } {
   const clock = new VirtualClock();
-  const asked: string[] = [];
+  const lookups: string[] = [];
   const open = async (path: string): Promise<SharedReadableFile> => {
-    asked.push(path);
+    lookups.push(path);
     if (path === '/none') throw new Error('not there');
     return { isClosed, lengthBytes: 0, stream: () => assert.fail('no test here reads a file') };
   };
-  return { files: new OpenFileCache(open, clock), clock, asked };
+  return { files: new OpenFileCache(open, clock), clock, lookups };
 }
 
 test('requests with the same redirect fetch the block locations only once, even at the same time', async () => {
-  const { files: shared, asked } = files();
+  const { files: shared, lookups } = files();
   const [first, second] = await Promise.all([shared.open('/a', 7), shared.open('/a', 7)]);
   assert.equal(first, second);
   assert.equal(await shared.open('/a', 7), first);
-  assert.deepEqual(asked, ['/a']);
+  assert.deepEqual(lookups, ['/a']);
 });
 
 test('block locations are fetched again for another state id or path, without a redirect, and after they expire', async () => {
-  const { files: shared, clock, asked } = files();
+  const { files: shared, clock, lookups } = files();
   await shared.open('/a', 7);
   await shared.open('/a', 8);
   await shared.open('/b', 7);
   await shared.open('/a', -1);
-  assert.equal(asked.length, 4);
+  assert.equal(lookups.length, 4);
   clock.advance(10_000);
   await shared.open('/a', 7);
-  assert.equal(asked.length, 5);
+  assert.equal(lookups.length, 5);
 });
 
 test('files that are being written and refusals are not cached', async () => {
   const growing = files(false);
   await growing.files.open('/a', 7);
   await growing.files.open('/a', 7);
-  assert.equal(growing.asked.length, 2);
-  const { files: shared, asked } = files();
+  assert.equal(growing.lookups.length, 2);
+  const { files: shared, lookups } = files();
   await assert.rejects(shared.open('/none', 7));
   await assert.rejects(shared.open('/none', 7));
-  assert.equal(asked.length, 2);
+  assert.equal(lookups.length, 2);
 });
 
 test('the number of cached files is limited', async () => {
-  const { files: shared, asked } = files();
+  const { files: shared, lookups } = files();
   for (let i = 0; i < 1000; i++) await shared.open(`/${i}`, 7);
   await shared.open('/0', 7);
-  assert.equal(asked.length, 1001);
+  assert.equal(lookups.length, 1001);
 });

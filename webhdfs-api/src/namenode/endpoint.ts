@@ -167,25 +167,25 @@ export class NamenodeEndpoint {
 
   private async serveMetadata(
     operation: MetadataOperation,
-    { metadataRequest: question, caller }: ParsedRequest,
+    { metadataRequest, caller }: ParsedRequest,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
-    const result = await operation.run(question);
+    const result = await operation.run(metadataRequest);
     if (isFailure(result)) sendFailure(response, result, this.headers(request, caller));
     else await this.send(result, caller, request, response);
   }
 
   private async sendRedirect(
     operation: DataOperation,
-    { metadataRequest: question, caller }: ParsedRequest,
+    { metadataRequest, caller }: ParsedRequest,
     request: IncomingMessage,
     response: ServerResponse,
   ): Promise<void> {
-    const location = await buildRedirectUrl(operation, question, caller, request, this.options);
+    const location = await buildRedirectUrl(operation, metadataRequest, caller, request, this.options);
     const headers = this.headers(request, caller);
     if (isFailure(location)) sendFailure(response, location, headers);
-    else if (question.query.get(parameters.noRedirect)) {
+    else if (metadataRequest.query.get(parameters.noRedirect)) {
       sendText(response, 200, { ...headers, ...jsonHeaders(request) }, locationReply.write(location));
     } else sendText(response, 307, { ...headers, Location: location, 'Content-Type': BINARY_CONTENT_TYPE }, '');
   }

@@ -35,13 +35,13 @@ async function startEndpoint(
 ): Promise<{
   get: (path: string, headers?: Record<string, string>) => Promise<ReceivedResponse>;
   port: number;
-  heard: ReceivedCall[];
+  received: ReceivedCall[];
 }> {
-  const heard: ReceivedCall[] = [];
+  const received: ReceivedCall[] = [];
   const service: ClientService = {
     stateId: 7,
     call: (method, request, context, sink) => {
-      heard.push({ method, request, context });
+      received.push({ method, request, context });
       sink.reply(respond(method, request as never) as never);
     },
   };
@@ -63,7 +63,11 @@ async function startEndpoint(
   );
   await app.listen({ host: '127.0.0.1', port: 0 });
   const { port } = app.addresses()[0] as AddressInfo;
-  return { port, heard, get: (path, headers = {}) => sendRawRequest(port, 'GET', `/webhdfs/v1${path}`, { headers }) };
+  return {
+    port,
+    received,
+    get: (path, headers = {}) => sendRawRequest(port, 'GET', `/webhdfs/v1${path}`, { headers }),
+  };
 }
 
 function file(length: number, pathSuffix = ''): object {
@@ -103,31 +107,31 @@ test('all answers have the headers for browsers and caches, also refusals and re
   const { get } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
   for (const url of ['/?op=GETHOMEDIRECTORY', '/d?op=NOPE', '/f?op=OPEN']) {
     const { headers } = await get(url);
-    const said = ['cache-control', 'pragma', 'x-content-type-options', 'x-frame-options', 'x-xss-protection'];
+    const headerValues = ['cache-control', 'pragma', 'x-content-type-options', 'x-frame-options', 'x-xss-protection'];
     assert.deepEqual(
-      said.map((name) => headers[name]),
+      headerValues.map((name) => headers[name]),
       ['no-cache', 'no-cache', 'nosniff', 'SAMEORIGIN', '1; mode=block'],
     );
   }
 });
 
 test('every response carries its state id, and a client may request a state id', async () => {
-  const { get, heard } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
+  const { get, received } = await startEndpoint(longFile, { datanodes: directoryOf([node('far', '10.0.0.9')]) });
   for (const path of ['/?op=GETHOMEDIRECTORY', '/f?op=NOPE', '/f?op=OPEN']) {
     assert.equal((await get(path)).headers['x-rfs-state-id'], '7');
   }
   await get('/f?op=OPEN', { 'X-RFS-State-Id': '12' });
-  assert.equal(heard.at(-1)!.context.stateId, 12);
+  assert.equal(received.at(-1)!.context.stateId, 12);
   await get('/f?op=OPEN', { 'X-RFS-State-Id': 'x' });
-  assert.equal(heard.at(-2)!.context.stateId, -1);
+  assert.equal(received.at(-2)!.context.stateId, -1);
 });
 
 test('an answer of the leader has its state id, and later calls of the request ask for that state', async () => {
-  const { get, heard } = await startEndpoint(() => ({ fs: file(3) }), {
+  const { get, received } = await startEndpoint(() => ({ fs: file(3) }), {
     service: {
       stateId: 7,
       call: (method, request, context, sink) => {
-        heard.push({ method, request, context });
+        received.push({ method, request, context });
         if (method === 'getFileInfo') sink.reply({ fs: file(3) } as never, 90);
         else sink.reply({ locations: undefined } as never);
       },
@@ -136,12 +140,12 @@ test('an answer of the leader has its state id, and later calls of the request a
       { uuid: 'u', hostName: 'dn', ipAddress: '10.0.0.1', transferPort: 9866, infoPort: 9864, infoSecurePort: 0 },
     ]),
   });
-  const asked = await get('/f?op=GETFILESTATUS');
-  assert.equal(asked.headers['x-rfs-state-id'], '90');
+  const response = await get('/f?op=GETFILESTATUS');
+  assert.equal(response.headers['x-rfs-state-id'], '90');
   const redirected = await get('/f?op=OPEN', { 'X-RFS-State-Id': '12' });
   assert.match(String(redirected.headers.location), /stateid=90$/);
   assert.deepEqual(
-    heard.map(({ context }) => context.stateId),
+    received.map(({ context }) => context.stateId),
     [-1, 12, 90],
   );
 });
@@ -225,12 +229,12 @@ test('a large directory is sent page by page', async () => {
 });
 
 test('each call has its own id and the address of its client', async () => {
-  const { get, heard } = await startEndpoint(() => ({ fs: file(1) }), {
+  const { get, received } = await startEndpoint(() => ({ fs: file(1) }), {
     authenticator: new HttpAuthenticator({ staticUser: 'dr.who', proxyServers: new Set(['127.0.0.1']) }),
   });
   await get('/f?op=GETFILESTATUS&user.name=ann');
   await get('/f?op=GETFILESTATUS', { 'X-Forwarded-For': '10.9.9.9, 10.1.1.1' });
-  const [first, second] = heard.map(({ context }) => context);
+  const [first, second] = received.map(({ context }) => context);
   assert.equal(first!.user, 'ann');
   assert.equal(first!.clientAddress, '127.0.0.1');
   assert.equal(second!.user, 'dr.who');
@@ -242,15 +246,15 @@ test('each call has its own id and the address of its client', async () => {
 
 test('a user may act for another one when the rules allow it', async () => {
   const refused = failure('AuthorizationException', 'User: bob is not allowed to impersonate ann');
-  const { get, heard } = await startEndpoint(() => ({ fs: file(1) }), {
+  const { get, received } = await startEndpoint(() => ({ fs: file(1) }), {
     authenticator: new HttpAuthenticator({
       staticUser: 'dr.who',
       authorize: (_user, realUser, _address, done) => done(realUser === 'oozie' ? undefined : refused),
     }),
   });
   assert.equal((await get('/f?op=GETFILESTATUS&user.name=oozie&doas=ann')).status, 200);
-  assert.equal(heard[0]!.context.user, 'ann');
-  assert.equal(heard[0]!.context.realUser, 'oozie');
+  assert.equal(received[0]!.context.user, 'ann');
+  assert.equal(received[0]!.context.realUser, 'oozie');
   const denial = await get('/f?op=GETFILESTATUS&user.name=bob&doas=ann');
   assert.equal(denial.status, 403);
   assert.equal(
@@ -264,7 +268,7 @@ test('a user may act for another one when the rules allow it', async () => {
 }`,
   );
   assert.equal((await get('/f?op=NOSUCH&user.name=bob&doas=ann')).status, 403);
-  assert.equal(heard.length, 1);
+  assert.equal(received.length, 1);
 });
 
 test('names of users and ACL entries follow the configured patterns', async () => {
@@ -314,14 +318,14 @@ test('the OpenAPI document has every operation', async () => {
 });
 
 test('a change is not carried out if its client has given up while the namenode was paused', async () => {
-  const { port, heard } = await startEndpoint(() => ({ result: true }));
+  const { port, received } = await startEndpoint(() => ({ result: true }));
   const request = 'DELETE /webhdfs/v1/output?op=DELETE HTTP/1.1\r\nHost: nn\r\n\r\n';
   // This process does not go on before the child has sent the request and closed the connection.
   const client = `require('net').connect(${port}, '127.0.0.1').end(${JSON.stringify(request)}, () => process.exit())`;
   execFileSync(process.execPath, ['-e', client]);
   assert.equal((await sendRawRequest(port, 'DELETE', '/webhdfs/v1/other?op=DELETE', {})).status, 200);
   assert.deepEqual(
-    heard.map(({ request }) => (request as { src: string }).src),
+    received.map(({ request }) => (request as { src: string }).src),
     ['/other'],
   );
 });

@@ -56,8 +56,8 @@ async function locateBlocks(
   operation: DataOperation,
   metadataRequest: MetadataRequest,
 ): Promise<LocatedBlocksProto | undefined | Failure> {
-  const { path, query, call: ask } = metadataRequest;
-  const fileInfo = await ask('getFileInfo', { src: path });
+  const { path, query, call } = metadataRequest;
+  const fileInfo = await call('getFileInfo', { src: path });
   if (isFailure(fileInfo)) return fileInfo;
   if (fileInfo.fs === undefined) return failure('FileNotFoundException', `File ${path} not found.`);
   const { length } = fileInfo.fs;
@@ -68,7 +68,7 @@ async function locateBlocks(
     const text = `Offset=${offset} out of the range [0, ${length}); ${operation.name}, path=${path}`;
     return failure('IOException', text);
   }
-  const located = await ask('getBlockLocations', { src: path, offset: isRead ? offset : length - 1, length: 1 });
+  const located = await call('getBlockLocations', { src: path, offset: isRead ? offset : length - 1, length: 1 });
   return isFailure(located) ? located : located.locations;
 }
 

@@ -75,7 +75,7 @@ const value = fc.oneof(
 );
 const encoded = value.map((text) => encodeURIComponent(text.replace(/[\ud800-\udfff]/g, '')));
 const bad = fc.constantFrom('%', '%zz', '%80', '%c3%28', '+');
-const asked = fc.record({
+const requestArbitrary = fc.record({
   method: fc.constantFrom('GET', 'HEAD', 'PUT', 'POST', 'DELETE', 'OPTIONS', 'PATCH', 'TRACE', 'QUERY'),
   path: fc.array(fc.oneof(encoded, bad), { maxLength: 3 }).map((parts) => parts.join('/')),
   op: fc.oneof(fc.constantFrom(...operations.map(({ name }) => name)), encoded),
@@ -86,7 +86,7 @@ const asked = fc.record({
 
 test('every request gets an answer of WebHDFS and never triggers a bug', async () => {
   await fc.assert(
-    fc.asyncProperty(asked, async ({ method, path, op, query }) => {
+    fc.asyncProperty(requestArbitrary, async ({ method, path, op, query }) => {
       const pairs = [`op=${op}`, ...query.map(([name, text]) => `${name}=${text}`)];
       const { status, body } = await responseTo(method, `/webhdfs/v1/${path}?${pairs.join('&')}`);
       assert.ok(status >= 200 && status < 500, `${status}`);

@@ -48,7 +48,7 @@ export type MetadataResponse =
 
 export interface MetadataOperation extends OperationSpec {
   readonly kind: 'metadata';
-  run(question: MetadataRequest): Promise<MetadataResponse | Failure>;
+  run(metadataRequest: MetadataRequest): Promise<MetadataResponse | Failure>;
 }
 
 /** Which datanode a request for data is redirected to, when there is none on the client's own host. */

@@ -52,8 +52,8 @@ export const snapshotDiffReply = withJsonRootKey(
 export function snapshotDiffJson(report: SnapshotDiffReportProto): SnapshotDiff {
   const { fromSnapshot, snapshotRoot, toSnapshot } = report;
   const diffList = report.diffReportEntries.map(({ fullpath, targetPath, modificationLabel }) => ({
-    sourcePath: textOf(fullpath),
-    targetPath: targetPath && textOf(targetPath),
+    sourcePath: decodeUtf8(fullpath),
+    targetPath: targetPath && decodeUtf8(targetPath),
     type: CHANGE_TYPES[modificationLabel as keyof typeof CHANGE_TYPES],
   }));
   return { diffList, fromSnapshot, snapshotRoot, toSnapshot };
@@ -102,14 +102,20 @@ export function snapshotDiffPageJson(page: SnapshotDiffReportListingProto): Snap
     deleteList: page.deletedEntries.map(pageEntryJson),
     isFromEarlier: page.isFromEarlier,
     lastIndex: page.cursor?.index ?? -1,
-    lastPath: page.cursor === undefined ? '' : textOf(page.cursor.startPath),
+    lastPath: page.cursor === undefined ? '' : decodeUtf8(page.cursor.startPath),
     modifyList: page.modifiedEntries.map(pageEntryJson),
   };
 }
 
 function pageEntryJson(entry: SnapshotDiffReportListingEntryProto): PageEntry {
   const { dirId, fileId = 0, isReference, fullpath, targetPath } = entry;
-  return { dirId, fileId, isReference, sourcePath: textOf(fullpath), targetPath: targetPath && textOf(targetPath) };
+  return {
+    dirId,
+    fileId,
+    isReference,
+    sourcePath: decodeUtf8(fullpath),
+    targetPath: targetPath && decodeUtf8(targetPath),
+  };
 }
 
 interface SnapshottableDirectory {
@@ -140,7 +146,7 @@ export function snapshottableDirectoriesJson(
   if (list === undefined) return null;
   return list.snapshottableDirListing.map((directory) => ({
     dirStatus: fileStatusJson(directory.dirStatus),
-    parentFullPath: textOf(directory.parent_fullpath),
+    parentFullPath: decodeUtf8(directory.parent_fullpath),
     snapshotNumber: directory.snapshot_number,
     snapshotQuota: directory.snapshot_quota,
   }));
@@ -168,16 +174,16 @@ export const snapshotsReply = withJsonRootKey(
 /** JsonUtil.toJsonMap(SnapshotStatus) */
 export function snapshotsJson(list: SnapshotListingProto | undefined): readonly SnapshotJson[] {
   return (list?.snapshotListing ?? []).map(({ dirStatus, isDeleted, parent_fullpath, snapshotID }) => {
-    const parent = textOf(parent_fullpath);
+    const parent = decodeUtf8(parent_fullpath);
     return {
       deletionStatus: isDeleted ? 'DELETED' : 'ACTIVE',
       dirStatus: fileStatusJson(dirStatus),
-      fullPath: `${parent === '/' ? '' : parent}/.snapshot/${textOf(dirStatus.path)}`,
+      fullPath: `${parent === '/' ? '' : parent}/.snapshot/${decodeUtf8(dirStatus.path)}`,
       snapshotID,
     };
   });
 }
 
-function textOf(bytes: Uint8Array): string {
+function decodeUtf8(bytes: Uint8Array): string {
   return Buffer.from(bytes).toString('utf8');
 }

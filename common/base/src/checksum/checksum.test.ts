@@ -133,13 +133,13 @@ test('blake3 of long data does not depend on its pieces, or on digests in betwee
     fc.property(fc.array(fc.tuple(length, fc.boolean()), { maxLength: 10 }), (steps) => {
       const [hash, plain] = [new Blake3(), createNativeBlake3()];
       let at = 0;
-      for (const [bytes, maxExamined] of [...steps, [0, true] as const]) {
+      for (const [bytes, shouldCompare] of [...steps, [0, true] as const]) {
         const piece = data.slice(at, at + bytes);
         at += bytes;
         hash.update(piece);
         plain.update(piece);
         piece.fill(0);
-        if (maxExamined) assert.deepEqual(Buffer.from(hash.digest()), plain.digestBuffer());
+        if (shouldCompare) assert.deepEqual(Buffer.from(hash.digest()), plain.digestBuffer());
       }
     }),
   );

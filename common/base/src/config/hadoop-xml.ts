@@ -72,7 +72,7 @@ function propertyOf(node: XmlNode, source: string): XmlProperty | undefined {
   const fields = new Map(Object.entries(attributesOf(node)));
   for (const child of node.property as readonly XmlNode[]) {
     const tag = Object.keys(child).find((name) => name !== ATTRIBUTES && name !== TEXT);
-    if (tag !== undefined) fields.set(tag, textOf(child[tag] as readonly XmlNode[]));
+    if (tag !== undefined) fields.set(tag, textContent(child[tag] as readonly XmlNode[]));
   }
   const name = fields.get('name')?.trim();
   const value = fields.get('value');
@@ -89,7 +89,7 @@ function attributesOf(node: XmlNode): Readonly<Record<string, string>> {
   return (node[ATTRIBUTES] as Readonly<Record<string, string>> | undefined) ?? {};
 }
 
-function textOf(children: readonly XmlNode[]): string {
+function textContent(children: readonly XmlNode[]): string {
   return children.map((child) => child[TEXT] ?? '').join('');
 }
 

@@ -25,10 +25,10 @@ function contentOf(disk: SimulatedDisk, path: string): Buffer {
 }
 
 /** All different results of many crashes at the same moment. */
-function outcomes<T>(disk: SimulatedDisk, look: (found: SimulatedDisk) => T, tries = 400): Set<T> {
+function outcomes<T>(disk: SimulatedDisk, inspect: (found: SimulatedDisk) => T, tries = 400): Set<T> {
   const random = seededRandom('outcomes');
   const seen = new Set<T>();
-  for (let i = 0; i < tries; i++) seen.add(look(disk.crash(random)));
+  for (let i = 0; i < tries; i++) seen.add(inspect(disk.crash(random)));
   return seen;
 }
 

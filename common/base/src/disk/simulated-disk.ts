@@ -25,7 +25,7 @@ export class SimulatedDisk implements Disk {
   private readonly schedule: ((complete: () => void) => void) | undefined;
   private plan: DiskFaultInjector | undefined;
   private operations = 0;
-  private off = false;
+  private isPoweredOff = false;
   /** One entry for each operation that waits for `step`, oldest first. */
   private waiting: Waiting[] = [];
 
@@ -41,7 +41,7 @@ export class SimulatedDisk implements Disk {
 
   /** True after a fault has switched the power off. */
   get stopped(): boolean {
-    return this.off;
+    return this.isPoweredOff;
   }
 
   /** Replaces the plan for future faults; undefined means that there are none. */
@@ -177,7 +177,7 @@ export class SimulatedDisk implements Disk {
   begin(kind: SimulatedDiskOperation['kind'], path: string): DiskFault | undefined {
     const number = ++this.operations;
     const fault = this.plan?.({ number, kind, path });
-    if (fault === 'stop') this.off = true;
+    if (fault === 'stop') this.isPoweredOff = true;
     return fault;
   }
 
@@ -188,7 +188,7 @@ export class SimulatedDisk implements Disk {
   }
 
   mustBeOn(): void {
-    if (this.off) throw new PowerLost('the simulated disk has lost its power');
+    if (this.isPoweredOff) throw new PowerLost('the simulated disk has lost its power');
   }
 
   errorFor(fault: DiskFault, kind: string, path: string): Error {
@@ -232,7 +232,7 @@ export class SimulatedDisk implements Disk {
   /** Queues `action`. If the power is off when it is due, `action` is dropped and `done` is not called. */
   private later(done: (error: Error | null) => void, action: () => void): void {
     const completeFirst = (): void => {
-      if (this.off) return;
+      if (this.isPoweredOff) return;
       let failed: Error | null = null;
       try {
         action();

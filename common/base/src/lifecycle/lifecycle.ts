@@ -70,11 +70,11 @@ export class Lifecycle {
 
   private async closeAll(): Promise<boolean> {
     this.deadlineMs = this.clock.monotonicMs() + this.closeTimeoutMs;
-    let well = true;
+    let succeeded = true;
     for (let component = this.opened.pop(); component !== undefined; component = this.opened.pop()) {
-      well = (await this.closeOne(component)) && well;
+      succeeded = (await this.closeOne(component)) && succeeded;
     }
-    return well;
+    return succeeded;
   }
 
   private closeOne(component: Opened): Promise<boolean> {

@@ -34,7 +34,7 @@ export function shutDownOnSignal(
     signalled = true;
     logger.info('received a signal, shutting down', { signal });
     lifecycle.close().then(
-      (well) => exit(well ? 0 : 1),
+      (succeeded) => exit(succeeded ? 0 : 1),
       (error: unknown) => onFatal(error),
     );
   };

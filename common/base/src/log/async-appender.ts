@@ -19,7 +19,7 @@ export class AsyncAppender {
   /** How many of these lines, from the first, are in a write that has not completed. */
   private underWay = 0;
   private sinceMs = 0;
-  private begins = false;
+  private isWriteScheduled = false;
   private lost = 0;
 
   constructor(fd: number, clock: Clock) {
@@ -36,10 +36,10 @@ export class AsyncAppender {
   write(line: string): void {
     if (this.kept.length < MAX_KEPT) this.kept.push(Buffer.from(line));
     else this.lost++;
-    if (this.begins || this.underWay > 0) return;
-    this.begins = true;
+    if (this.isWriteScheduled || this.underWay > 0) return;
+    this.isWriteScheduled = true;
     queueMicrotask(() => {
-      this.begins = false;
+      this.isWriteScheduled = false;
       if (this.underWay === 0) this.writeKept();
     });
   }

@@ -51,13 +51,13 @@ export class MachineLoad {
   }
 }
 
-function textOf(path: string): Promise<string> {
+function readOrEmpty(path: string): Promise<string> {
   return readFile(path, 'latin1').catch(() => '');
 }
 
 /** The average over the cores on which this process may run. */
 async function coreTimes(): Promise<ResourceBusyTime[]> {
-  const [times, status] = await Promise.all([textOf('/proc/stat'), textOf('/proc/self/status')]);
+  const [times, status] = await Promise.all([readOrEmpty('/proc/stat'), readOrEmpty('/proc/self/status')]);
   const allowed = (/^Cpus_allowed_list:\s*(\S+)/m.exec(status)?.[1] ?? '').split(',').map((range) => range.split('-'));
   const cores = [...times.matchAll(/^cpu(\d.*)$/gm)]
     .map(([, line = '']) => line.split(' ').map(Number))
@@ -67,7 +67,7 @@ async function coreTimes(): Promise<ResourceBusyTime[]> {
 }
 
 async function diskTimes(path: string): Promise<ResourceBusyTime[]> {
-  const [statistics, names] = await Promise.all([textOf(`${path}/stat`), textOf(`${path}/uevent`)]);
+  const [statistics, names] = await Promise.all([readOrEmpty(`${path}/stat`), readOrEmpty(`${path}/uevent`)]);
   const device = /^DEVNAME=(.*)$/m.exec(names)?.[1] ?? path;
   return [{ resource: 'disk', device, seconds: Number(statistics.trim().split(/\s+/)[IO_TICKS]) / 1000 }];
 }
@@ -75,7 +75,7 @@ async function diskTimes(path: string): Promise<ResourceBusyTime[]> {
 /** The time that the link's bytes have taken at its speed. Many virtual links have no speed. */
 async function linkTimes(name: string): Promise<ResourceBusyTime[]> {
   const read = async (file: string): Promise<number> =>
-    Number.parseInt(await textOf(`/sys/class/net/${name}/${file}`), 10);
+    Number.parseInt(await readOrEmpty(`/sys/class/net/${name}/${file}`), 10);
   const bytesPerSecond = (await read('speed')) * BYTES_PER_MEGABIT;
   if (!(bytesPerSecond > 0)) return [];
   return [

@@ -25,18 +25,18 @@ function familiesOf(texts: readonly string[]): Family[] {
   return [...families.values()];
 }
 
-function textOf({ comments, values }: Family): string {
+function formatFamily({ comments, values }: Family): string {
   const samples = [...values].map(([series, value]) => `${series} ${String(value).replace('Infinity', 'Inf')}`);
   return `${[...comments.values(), ...samples].join('\n')}\n`;
 }
 
 /** Adds up the equal series of several documents in Prometheus's format. */
 export function sumPrometheusMetrics(texts: readonly string[]): string {
-  return familiesOf(texts).map(textOf).join('\n');
+  return familiesOf(texts).map(formatFamily).join('\n');
 }
 
 /** Like `sumPrometheusMetrics`, without gauges. This is what still counts from threads that have exited. */
 export function sumMetricsWithoutGauges(texts: readonly string[]): string {
   const totals = familiesOf(texts).filter(({ comments }) => !comments.get('TYPE')?.endsWith(' gauge'));
-  return totals.map(textOf).join('\n');
+  return totals.map(formatFamily).join('\n');
 }

@@ -8,7 +8,7 @@ const CGROUPS = '/sys/fs/cgroup';
  * of a systemd unit.
  */
 export function usableCores(): number {
-  return Math.min(availableParallelism(), Math.ceil(cgroupCpuLimit(textOf)));
+  return Math.min(availableParallelism(), Math.ceil(cgroupCpuLimit(readOrEmpty)));
 }
 
 /**
@@ -32,7 +32,7 @@ export function cgroupCpuLimit(read: (path: string) => string): number {
   return cores;
 }
 
-function textOf(path: string): string {
+function readOrEmpty(path: string): string {
   try {
     return readFileSync(path, 'latin1');
   } catch {

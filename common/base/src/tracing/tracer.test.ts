@@ -53,15 +53,15 @@ test('a span that covers an action ends with it, and has the error that ended it
 });
 
 test('the caller decides whether a request is traced, unless the sampler does not ask it', () => {
-  const isResponsive = (name: TraceSamplerName): boolean[] => {
+  const decisionsOf = (name: TraceSamplerName): boolean[] => {
     const { tracer } = make(name);
     const callers = [undefined, { ...CALLER, sampled: true }, { ...CALLER, sampled: false }];
     return callers.map((caller) => tracer.serve('call', caller) !== undefined);
   };
-  assert.deepEqual(isResponsive('parentbased_always_on'), [true, true, false]);
-  assert.deepEqual(isResponsive('parentbased_always_off'), [false, true, false]);
-  assert.deepEqual(isResponsive('always_on'), [true, true, true]);
-  assert.deepEqual(isResponsive('always_off'), [false, false, false]);
+  assert.deepEqual(decisionsOf('parentbased_always_on'), [true, true, false]);
+  assert.deepEqual(decisionsOf('parentbased_always_off'), [false, true, false]);
+  assert.deepEqual(decisionsOf('always_on'), [true, true, true]);
+  assert.deepEqual(decisionsOf('always_off'), [false, false, false]);
 });
 
 test('ratio sampling selects its share of the traces, and propagates the others as not sampled', () => {

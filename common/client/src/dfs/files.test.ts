@@ -286,8 +286,8 @@ test('a reader that stops early closes its connection', async () => {
   await put(client, '/a', someBytes(64 * 1024));
   for await (const _piece of (await client.open('/a')).stream()) break;
   await new Promise<void>((resolve) => {
-    const look = (): void => void (cluster!.node('dn1').open === 0 ? resolve() : setImmediate(look));
-    look();
+    const poll = (): void => void (cluster!.node('dn1').open === 0 ? resolve() : setImmediate(poll));
+    poll();
   });
 });
 

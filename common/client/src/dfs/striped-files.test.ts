@@ -11,12 +11,12 @@ const STRIPE = 3 * CELL;
 const GROUP = 3 * 64 * 1024;
 const BYTES = Buffer.from(seededRandom('striped').bytes(GROUP + 2 * STRIPE + CELL + 777));
 /** On a busy machine, no internal block is taken for slow. */
-const PATIENT = { 'dfs.client.hedged.read.threshold.millis': '60000' };
+const NO_HEDGING = { 'dfs.client.hedged.read.threshold.millis': '60000' };
 
 async function start(t: TestContext, datanodes = 5): Promise<{ cluster: FakeCluster; client: DfsClient }> {
   const cluster = await FakeCluster.start(datanodes);
   t.after(() => cluster.stop());
-  return { cluster, client: cluster.client(PATIENT) };
+  return { cluster, client: cluster.client(NO_HEDGING) };
 }
 
 async function put(client: DfsClient, path: string, bytes = BYTES): Promise<void> {

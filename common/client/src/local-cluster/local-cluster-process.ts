@@ -40,12 +40,12 @@ export class LocalClusterProcess<Description> {
     });
     return new Promise((resolve, reject) => {
       let output = '';
-      let complaints = '';
+      let stderrText = '';
       child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-        complaints += text;
+        stderrText += text;
       });
       child.once('error', reject);
-      child.once('exit', (code) => reject(new Error(`rfs up exited with ${code}: ${complaints}`)));
+      child.once('exit', (code) => reject(new Error(`rfs up exited with ${code}: ${stderrText}`)));
       child.stdout?.setEncoding('utf8').on('data', (text: string) => {
         output += text;
         if (!output.endsWith('\n')) return;

@@ -107,7 +107,7 @@ function groupOf(
  */
 async function networkTurns(): Promise<() => Promise<unknown>> {
   const { server } = await Namenode.start();
-  const witness = new ReconnectingRpcClient(
+  const otherClient = new ReconnectingRpcClient(
     {
       host: '127.0.0.1',
       port: server.port,
@@ -118,8 +118,8 @@ async function networkTurns(): Promise<() => Promise<unknown>> {
     },
     { firstMs: 0, maxMs: 0 },
   );
-  cleanUps.push(() => witness.close());
-  return () => callAsync(witness, protocols.client, 'getFileInfo', { src: '/' });
+  cleanUps.push(() => otherClient.close());
+  return () => callAsync(otherClient, protocols.client, 'getFileInfo', { src: '/' });
 }
 
 /** Moves the clock until the promise is done. Returns how many virtual ms that took. */
@@ -209,13 +209,13 @@ test('the client waits a few seconds for a single namenode that does not run', a
 test('the user is notified once that a call waits for a long time', async () => {
   const clock = new VirtualClock();
   const node = await Namenode.start();
-  let told = 0;
-  const group = groupOf([node], clock, { onLongWait: () => told++ });
+  let notifications = 0;
+  const group = groupOf([node], clock, { onLongWait: () => notifications++ });
   await passing(clock, group.call('delete', erase));
-  assert.equal(told, 0);
+  assert.equal(notifications, 0);
   await node.stop();
   for (let call = 0; call < 2; call++) await passing(clock, group.attempt('delete', erase));
-  assert.equal(told, 1);
+  assert.equal(notifications, 1);
 });
 
 test('a call is repeated after a retriable refusal; in the end its cause is thrown', async () => {
@@ -319,9 +319,9 @@ test('a call fails over from a namenode that hangs and keeps its id, but it stay
     return 'answered';
   };
   const group = groupOf(nodes, clock);
-  const patient = group.call('delete', erase);
+  const pendingCall = group.call('delete', erase);
   clock.setTimer(30_000, () => (slow as RpcCall<{ result: boolean }> | undefined)?.reply({ result: true }));
-  const { tookMs: waitedMs } = await passing(clock, patient);
+  const { tookMs: waitedMs } = await passing(clock, pendingCall);
   assert.ok(waitedMs >= 20_000, String(waitedMs));
   assert.equal(nodes[1]!.seen.length, 0);
 

@@ -110,10 +110,10 @@ export class DataSocket implements DatanodeWriteConnection {
     const pieces = protection === null ? plain : plain.map((piece) => protection.seal(piece));
     if (pieces.length === 1) return this.socket.write(pieces[0]!);
     this.socket.cork();
-    let more = true;
-    for (const piece of pieces) more = this.socket.write(piece);
+    let shouldContinue = true;
+    for (const piece of pieces) shouldContinue = this.socket.write(piece);
     this.socket.uncork();
-    return more;
+    return shouldContinue;
   }
 
   /** @inheritdoc DatanodeWriteConnection */

@@ -5,7 +5,7 @@ export class IdleTimeout {
   private readonly clock: Clock;
   private readonly lost: (error: Error) => void;
   private timer: Timer | null = null;
-  private heardMs = 0;
+  private lastActivityMs = 0;
   private limitMs = 0;
 
   /** @param lost called when nothing arrived in time */
@@ -17,13 +17,13 @@ export class IdleTimeout {
   /** From now on, something must arrive every `ms`. 0 switches this off. */
   expect(ms: number): void {
     this.limitMs = ms;
-    this.heardMs = this.clock.monotonicMs();
+    this.lastActivityMs = this.clock.monotonicMs();
     if (ms === 0) this.end();
     else if (this.timer === null) this.watch(ms);
   }
 
   recordActivity(): void {
-    if (this.limitMs > 0) this.heardMs = this.clock.monotonicMs();
+    if (this.limitMs > 0) this.lastActivityMs = this.clock.monotonicMs();
   }
 
   end(): void {
@@ -34,7 +34,7 @@ export class IdleTimeout {
   private watch(ms: number): void {
     this.timer = this.clock.setTimer(ms, () => {
       this.timer = null;
-      const leftMs = this.heardMs + this.limitMs - this.clock.monotonicMs();
+      const leftMs = this.lastActivityMs + this.limitMs - this.clock.monotonicMs();
       if (leftMs > 0) this.watch(leftMs);
       else this.lost(new Error(`no data received for ${this.limitMs} ms`));
     });

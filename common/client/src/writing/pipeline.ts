@@ -78,7 +78,7 @@ export class Pipeline implements DataSocketEvents {
   private onResponse: ((response: BlockOpResponseProto | string) => void) | undefined;
   /** True after all datanodes have accepted. From then on, problems are reported as events. */
   private established = false;
-  private over = false;
+  private hasEnded = false;
 
   private constructor(setup: PipelineSetup, events: PipelineEvents) {
     this.setup = setup;
@@ -128,7 +128,7 @@ export class Pipeline implements DataSocketEvents {
   }
 
   close(): void {
-    this.over = true;
+    this.hasEnded = true;
     this.setup.span?.end();
     this.socket.destroy();
   }
@@ -142,7 +142,7 @@ export class Pipeline implements DataSocketEvents {
         this.established = response.status === Status.SUCCESS;
         this.respond(response);
       }
-      for (let ack = this.transfer.nextMessage(PipelineAckProto); ack !== null && !this.over; ) {
+      for (let ack = this.transfer.nextMessage(PipelineAckProto); ack !== null && !this.hasEnded; ) {
         this.handleAck(ack);
         ack = this.transfer.nextMessage(PipelineAckProto);
       }
@@ -181,8 +181,8 @@ export class Pipeline implements DataSocketEvents {
   }
 
   private break(problem: PipelineFailure): void {
-    if (this.over) return;
-    this.over = true;
+    if (this.hasEnded) return;
+    this.hasEnded = true;
     this.setup.span?.end(problem.message);
     this.socket.destroy();
     if (this.established) this.events.broken(problem);

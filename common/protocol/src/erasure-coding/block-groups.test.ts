@@ -26,9 +26,9 @@ test('groups and internal blocks have the ids that Apache HDFS gives them', () =
 });
 
 test('internal block lengths match a byte-by-byte simulation of striping', () => {
-  const dealt = [0, 0, 0];
+  const internalLengths = [0, 0, 0];
   for (let length = 0; length < 40; length++) {
-    const expected = [...dealt, dealt[0] as number, dealt[0] as number];
+    const expected = [...internalLengths, internalLengths[0] as number, internalLengths[0] as number];
     assert.deepEqual(
       expected.map((_, index) => internalBlockBytes(policy, length, index)),
       expected,
@@ -37,8 +37,8 @@ test('internal block lengths match a byte-by-byte simulation of striping', () =>
       spaceConsumedByBlock(policy, length),
       expected.reduce((sum, bytes) => sum + bytes),
     );
-    assert.equal(countNonEmptyDataBlocks(policy, length), dealt.filter((bytes) => bytes > 0).length);
-    (dealt[Math.floor(length / 4) % 3] as number)++;
+    assert.equal(countNonEmptyDataBlocks(policy, length), internalLengths.filter((bytes) => bytes > 0).length);
+    (internalLengths[Math.floor(length / 4) % 3] as number)++;
   }
 });
 

@@ -31,10 +31,10 @@ async function open(t: TestContext) {
 test('only a certificate of the cluster is trusted, also in a resumed session', async (t) => {
   const { request, watcher } = await open(t);
   const { ca } = watcher.options;
-  const stranger = { ...(await newCluster(t)).watcher.options, ca };
+  const untrusted = { ...(await newCluster(t)).watcher.options, ca };
   for (const [options, status] of [
     [watcher.options, 200],
-    [stranger, 401],
+    [untrusted, 401],
     [{ ca }, 401],
   ] as const) {
     // An agent keeps the session of its first connection for the second.

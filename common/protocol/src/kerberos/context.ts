@@ -112,7 +112,7 @@ export class NativeGssContext implements GssContext {
 
   private checked(what: string, status: GssStatus, output: GssBuffer, lacksEncryption: boolean): Buffer | HdfsFailure {
     const bytes = this.gss.take(output);
-    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(what, this.gss.textOf(status));
+    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(what, this.gss.describeStatus(status));
     return lacksEncryption ? kerberosFailure(what, 'it is not encrypted') : bytes;
   }
 
@@ -123,7 +123,7 @@ export class NativeGssContext implements GssContext {
     const status = await role.step(this.handle, input, output);
     const next = gss.take(output);
     if (status.major === GSS_S_CONTINUE_NEEDED) return next;
-    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(role.what, gss.textOf(status));
+    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(role.what, gss.describeStatus(status));
     return this.establish() ?? next;
   }
 
@@ -137,7 +137,7 @@ export class NativeGssContext implements GssContext {
     ] = [[null], [null], [0n]];
     const flags: GssOutParameter<number> = [0];
     const status = gss.call('inquire_context', this.handle[0], client, service, null, mechanism, flags, null, null);
-    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(role.what, gss.textOf(status));
+    if (status.major !== GSS_S_COMPLETE) return kerberosFailure(role.what, gss.describeStatus(status));
     const names = { client: gss.takeName(client), service: gss.takeName(service) };
     const isKerberos = [KERBEROS_MECHANISM_OID, WINDOWS_MECHANISM].includes(gss.oidAt(mechanism[0]));
     if (!isKerberos || (flags[0] & ANONYMOUS_FLAG) !== 0) {

@@ -142,7 +142,7 @@ export class Gssapi {
   }
 
   /** The library's message for an error. */
-  textOf({ major, minor }: GssStatus): string {
+  describeStatus({ major, minor }: GssStatus): string {
     const [detail, general] = [this.statusText(minor, MINOR_CODE), this.statusText(major, MAJOR_CODE)];
     return minor === 0 || /^(Success|Unknown (error|code).*|)$/.test(detail) ? general : detail;
   }

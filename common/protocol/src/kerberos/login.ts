@@ -87,7 +87,7 @@ export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
   const credential: GssOutParameter<GssHandle | null> = [null];
   let status = gss.call('acquire_cred_from', null, 0, null, INITIATE, null, credential, null, [0]);
   if (status.major === GSS_S_COMPLETE) status = gss.call('inquire_cred', credential[0], name, null, null, null);
-  const cause = status.major === GSS_S_COMPLETE ? undefined : gss.textOf(status);
+  const cause = status.major === GSS_S_COMPLETE ? undefined : gss.describeStatus(status);
   gss.call('release_cred', credential);
   if (cause !== undefined) return kerberosFailure('There is no valid Kerberos ticket', cause);
   return loginOf(gss, gss.takeName(name));
@@ -107,7 +107,7 @@ function keysOf(gss: Gssapi, principal: string, keytab: string): GssHandle {
   const credential: GssOutParameter<GssHandle> = [0n];
   const store = storeOf({ keytab: `FILE:${keytab}` });
   const status = gss.call('acquire_cred_from', name, 0, null, ACCEPT, store, credential, null, [0]);
-  const cause = status.major === GSS_S_COMPLETE ? undefined : gss.textOf(status);
+  const cause = status.major === GSS_S_COMPLETE ? undefined : gss.describeStatus(status);
   gss.call('release_name', [name]);
   if (cause === undefined) return credential[0];
   throw new StartRefused(kerberosFailure(`Cannot read the key of ${principal} from ${keytab}`, cause).message);
@@ -144,7 +144,7 @@ function loginOf(gss: Gssapi, principal: string, keytab?: { client_keytab: strin
       step: async (handle, input, output) => {
         const status = await step(handle, input, output);
         // Credentials without a context mean that the request for the service ticket has failed.
-        const isRefused = credential[0] && !handle[0] && isTicketGrantingTicketRefused(gss.textOf(status));
+        const isRefused = credential[0] && !handle[0] && isTicketGrantingTicketRefused(gss.describeStatus(status));
         if (!isRefused || keytab === undefined || !gss.krb5.emptyCache(keytab.ccache, principal)) return status;
         gss.call('release_cred', credential);
         return step(handle, input, output);

@@ -62,8 +62,8 @@ test('only a valid certificate of the cluster makes a caller a member', async (t
   assert.equal(await request(await issue('ours', 'member')), 'ann@guest by CERTIFICATE');
   assert.equal(await request(), 'mapped by SIMPLE');
   assert.equal(await request(await issue('ours', 'expired', 0.5)), 'refused');
-  const stranger = await issue('theirs', 'stranger');
-  assert.equal(await request(stranger), 'distrusted');
+  const untrusted = await issue('theirs', 'stranger');
+  assert.equal(await request(untrusted), 'distrusted');
   // This one believes the server, so it is the server that refuses.
   writeFileSync(join(directory, 'stranger', 'ca.crt'), (await issue('ours', 'member')).options.ca as Buffer);
   assert.equal(await request(clusterCertificate(join(directory, 'stranger'))), 'refused');
@@ -102,8 +102,8 @@ test('TLS without a certificate is closed, and leaves no connection behind', asy
 test('a renewed certificate is used without a restart, and a damaged one is not', async (t) => {
   const { issue, request, directory, certificate, clock } = await cluster(t);
   const log = new EventTarget();
-  const tell = (level: string) => () => log.dispatchEvent(new Event(level));
-  certificate.start(clock, { info: tell('info'), warn: tell('warn') });
+  const logAt = (level: string) => () => log.dispatchEvent(new Event(level));
+  certificate.start(clock, { info: logAt('info'), warn: logAt('warn') });
   const poll = async (level: string): Promise<void> => {
     const logged = once(log, level);
     clock.advance(2000);

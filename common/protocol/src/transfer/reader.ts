@@ -18,7 +18,7 @@ export class TransferReader {
   private readonly header = new PacketHeader();
   private chunk: Buffer = Buffer.alloc(0);
   private at = 0;
-  private lent = false;
+  private isLent = false;
   /** The bytes of an unfinished item: the first `joined` bytes of `joint`. */
   private joint: Buffer = Buffer.allocUnsafeSlow(SMALL_BYTES);
   private joined = 0;
@@ -32,11 +32,11 @@ export class TransferReader {
   }
 
   /**
-   * Adds a chunk, which must not be modified afterwards. Unread data stays in front of it. A `lent` chunk may be
+   * Adds a chunk, which must not be modified afterwards. Unread data stays in front of it. A `isLent` chunk may be
    * modified after a `next...` method has returned null, because nothing is read in place then.
    */
   push(chunk: Buffer, lent = false): void {
-    this.lent = lent;
+    this.isLent = lent;
     const left = this.chunk.length - this.at;
     if (left === 0) this.chunk = chunk;
     else {
@@ -111,7 +111,7 @@ export class TransferReader {
    */
   private need(length: number, packet = false): boolean {
     const there = this.chunk.length - this.at;
-    if (this.joined === 0 && there >= length && !this.lent) {
+    if (this.joined === 0 && there >= length && !this.isLent) {
       this.source = this.chunk;
       this.sourceAt = this.at;
       return true;

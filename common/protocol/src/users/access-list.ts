@@ -3,7 +3,7 @@
  * separated by commas. An asterisk means everybody.
  */
 export class UserGroupAccessList {
-  private readonly everybody: boolean;
+  private readonly allowsEveryone: boolean;
   private readonly users: readonly string[];
   private readonly groups: readonly string[];
 
@@ -11,11 +11,11 @@ export class UserGroupAccessList {
     const [users = '', ...groups] = text.split(' ');
     this.users = namesOf(users);
     this.groups = namesOf(groups.join(' '));
-    this.everybody = [this.users, this.groups].some((names) => names.length === 1 && names[0] === '*');
+    this.allowsEveryone = [this.users, this.groups].some((names) => names.length === 1 && names[0] === '*');
   }
 
   names(user: string): boolean {
-    return this.everybody || this.users.includes(user);
+    return this.allowsEveryone || this.users.includes(user);
   }
 
   get hasGroups(): boolean {

@@ -13,13 +13,13 @@ test('static groups have priority, and the operating system is not asked for the
 
 test('one look-up serves all callers that wait, and its result expires', () => {
   const clock = new VirtualClock();
-  const questions: ((groups: readonly string[]) => void)[] = [];
-  const groups = new GroupMapping('', (_user, done) => questions.push(done), clock, 1000);
+  const pendingLookups: ((groups: readonly string[]) => void)[] = [];
+  const groups = new GroupMapping('', (_user, done) => pendingLookups.push(done), clock, 1000);
   const responses: unknown[] = [];
   groups.resolve('eve', (found) => responses.push(found));
   groups.resolve('eve', (found) => responses.push(found));
-  assert.equal(questions.length, 1);
-  questions[0]?.(['staff']);
+  assert.equal(pendingLookups.length, 1);
+  pendingLookups[0]?.(['staff']);
   assert.deepEqual(responses, [['staff'], ['staff']]);
   assert.deepEqual(groups.cached('eve'), ['staff']);
   clock.advance(1001);

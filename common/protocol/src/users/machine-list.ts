@@ -10,20 +10,20 @@ interface Network {
 
 /** A list of machines by address and network (MachineList). A single asterisk means all machines. */
 export class MachineList {
-  private readonly all: boolean;
+  private readonly includesAll: boolean;
   private readonly addresses: ReadonlySet<string>;
   private readonly networks: readonly Network[];
 
   /** @param entries `*`, addresses, and networks as `a.b.c.d/bits`; other words match no machine. */
   constructor(entries: readonly string[]) {
-    this.all = entries.length === 1 && entries[0] === ANY;
+    this.includesAll = entries.length === 1 && entries[0] === ANY;
     this.addresses = new Set(entries.filter((entry) => !entry.includes('/')).map(canonicalHost));
     this.networks = entries.filter((entry) => entry.includes('/')).flatMap((entry) => parseNetwork(entry) ?? []);
   }
 
   /** @param address a numeric address; IPv4 without the prefix that IPv6 sockets add */
   includes(address: string): boolean {
-    if (this.all || this.addresses.has(canonicalHost(address))) return true;
+    if (this.includesAll || this.addresses.has(canonicalHost(address))) return true;
     const number = parseIpv4(address);
     return number !== undefined && this.networks.some(({ base, mask }) => (number & mask) === base);
   }

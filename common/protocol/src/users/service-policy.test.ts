@@ -11,12 +11,12 @@ const GROUPS = 'ann=admins;dan=storage;eve=staff';
 /** The response for each user: undefined if they are accepted, otherwise the class of the refusal. */
 function judged(gate: ReturnType<typeof superuserPolicy>, users: readonly string[]): (string | undefined)[] {
   return users.map((user) => {
-    let told: string | undefined = 'nothing';
+    let outcome: string | undefined = 'nothing';
     gate.authorize(user, (refusal) => {
-      told = refusal?.code;
+      outcome = refusal?.code;
     });
-    assert.equal(gate.isOpenTo(user), told === undefined);
-    return told;
+    assert.equal(gate.isOpenTo(user), outcome === undefined);
+    return outcome;
   });
 }
 
@@ -34,13 +34,13 @@ test('superusers are the user that runs the daemon and the members of the superg
 
 test('a list allows others to run datanodes: by name, by group, or everybody', () => {
   const groups = new GroupMapping(GROUPS, () => assert.fail('asked'), new VirtualClock(), 1000);
-  const told = (list: string) =>
+  const outcome = (list: string) =>
     judged(datanodeOnlyPolicy(groups, RULE, new UserGroupAccessList(list), 'some.key'), ['rfs', 'ann', 'dan', 'eve']);
   const refused = 'AuthorizationException';
-  assert.deepEqual(told(''), [undefined, undefined, refused, refused]);
-  assert.deepEqual(told('dan,bob'), [undefined, undefined, undefined, refused]);
-  assert.deepEqual(told(' staff,ops'), [undefined, undefined, refused, undefined]);
-  assert.deepEqual(told('*'), [undefined, undefined, undefined, undefined]);
+  assert.deepEqual(outcome(''), [undefined, undefined, refused, refused]);
+  assert.deepEqual(outcome('dan,bob'), [undefined, undefined, undefined, refused]);
+  assert.deepEqual(outcome(' staff,ops'), [undefined, undefined, refused, undefined]);
+  assert.deepEqual(outcome('*'), [undefined, undefined, undefined, undefined]);
 });
 
 test('a user who is accepted by name does not wait for the look-up of their groups', () => {

@@ -69,7 +69,7 @@ test('finalized and unfinished replicas come back from the trash after a restart
     'later releases must find these names',
   );
   assert.equal(await restoreReplicasFromTrash(store), 2);
-  assert.deepEqual(fixture.heard.slice(-2).sort(), ['mistaken 1_1001', 'mistaken 2_1001']);
+  assert.deepEqual(fixture.events.slice(-2).sort(), ['mistaken 1_1001', 'mistaken 2_1001']);
   assert.deepEqual([store.view(1 as BlockId)?.state, store.view(2 as BlockId)?.state], ['FINALIZED', 'RWR']);
   for (const id of [1, 2]) assert.deepEqual(await readTestReplicaContent(store, id), DATA);
   assert.deepEqual([trashOf(fixture).bytes, store.volumes[0]!.usedBytes], [0, 2 * replicaDiskUsage(700)]);

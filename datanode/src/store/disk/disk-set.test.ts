@@ -18,7 +18,7 @@ const NAMES: Partial<Record<SystemCallStep[0], string>> = {
 };
 
 /** A step with its path, or with its range in windows. */
-function textOf(step: SystemCallStep): string {
+function formatStep(step: SystemCallStep): string {
   const name = NAMES[step[0]] ?? 'sync';
   if (typeof step[1] === 'string') return `${name} ${step[1]}`;
   if (step[0] === CLOSE) return name;
@@ -42,7 +42,7 @@ class Disks {
         runSteps: (steps, done) => {
           const opened = steps.flatMap(([kind]) => (kind === OPEN ? [7, 0] : []));
           const respond = (errno: number) => (errno === 0 ? done(steps.length, 0, ...opened) : done(0, errno));
-          this.jobs.push({ text: steps.map(textOf).join(', '), respond });
+          this.jobs.push({ text: steps.map(formatStep).join(', '), respond });
         },
       },
     });

@@ -62,7 +62,7 @@ test('a removed volume stops only its own writers, lets readers finish, and brin
   assert.deepEqual(await readFileRange(reader.data, DATA.length, 0), DATA);
   await reader.close();
   assert.deepEqual(places(1, 2, 4, 5, 6), ['data0', 'none', 'none', 'data0', 'none']);
-  assert.ok(!fixture.heard.includes('failed 1'));
+  assert.ok(!fixture.events.includes('failed 1'));
   // Meanwhile block 2 comes back in a newer version, and block 4 is being written.
   await storeTestReplica(store, makeTestBlock(2, 1002), seededBytes(10));
   const writer = await createTestReplica(store, makeTestBlock(4, 1002));
@@ -91,8 +91,8 @@ test('reconfiguration refuses an invalid volume with the reason, and applies the
     twice: /twice: Cannot lock storage/,
     file: /file: E[A-Z]+/,
   };
-  const told = await change('data0', 'data1', ...Object.keys(reasons), 'good');
-  for (const reason of [/^\+good \//, ...Object.values(reasons)]) assert.match(told, reason);
+  const outcome = await change('data0', 'data1', ...Object.keys(reasons), 'good');
+  for (const reason of [/^\+good \//, ...Object.values(reasons)]) assert.match(outcome, reason);
   assert.match(await change('cluster'), /^-data0 -data1 .*clusterIDs.*good: it is the last working volume/);
 });
 

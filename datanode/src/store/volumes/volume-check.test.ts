@@ -37,7 +37,7 @@ test('a volume whose directory became a file fails at the next write, and the ot
     await storeTestReplica(store, makeTestBlock(id), seededBytes(100));
     assert.equal(store.view(id as BlockId)?.volume, second);
   }
-  assert.ok(fixture.heard.includes('failed 0'));
+  assert.ok(fixture.events.includes('failed 0'));
   await fixture.end();
 });
 
@@ -63,7 +63,7 @@ test('a start skips odd files and directories, and serves the rest of the volume
   fs.writeFileSync(`${rbw}/blk_3_1001.meta`, seededBytes(11));
   fs.mkdirSync(`${tmp}/directory`);
   await fixture.crash();
-  assert.deepEqual(fixture.heard.slice(-3), ['skipped subdir7', 'skipped blk_2', 'skipped blk_3']);
+  assert.deepEqual(fixture.events.slice(-3), ['skipped subdir7', 'skipped blk_2', 'skipped blk_3']);
   assert.deepEqual([fixture.store.volumes[0]!.failure, fixture.store.finalizedCount], [null, 1]);
   assert.equal(fixture.store.volumes[0]!.hasSkippedReplicas, false);
   await fixture.end();

@@ -16,14 +16,14 @@ import { convertTemporaryToRbw, createTemporary } from './create-replica.js';
 test('a replica that joins a pipeline is reported before it is finalized, and again with its new stamp', async (t) => {
   const fixture = await new ReplicaStoreFixture(1).start();
   t.after(() => fixture.end());
-  const { store, heard } = fixture;
+  const { store, events } = fixture;
   const copier = new TestReplicaWriter(store.files);
   await createTemporary(store, makeTestBlock(1), TEST_REPLICA_OPTIONS, copier);
   await copier.write(seededBytes(700), checksumsOf(TEST_CHECKSUM_FORMAT, seededBytes(700)));
   await copier.stop();
-  assert.deepEqual([...heard], []);
+  assert.deepEqual([...events], []);
   await convertTemporaryToRbw(store, copier.replica);
-  assert.deepEqual([...heard], ['receiving 1']);
+  assert.deepEqual([...events], ['receiving 1']);
   await recoverRbw(store, makeTestBlock(1), asGenerationStamp(1002), 700, 700, new TestReplicaWriter(store.files));
-  assert.deepEqual(heard, ['receiving 1', 'receiving 1']);
+  assert.deepEqual(events, ['receiving 1', 'receiving 1']);
 });

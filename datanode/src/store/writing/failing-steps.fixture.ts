@@ -258,7 +258,7 @@ async function failStep(
   const fixture = await new ReplicaStoreFixture(volumes, disk.files).start();
   const { store } = fixture;
   // Digests are computed in the background, which would make the order of the operations random.
-  await fixture.taker.stop();
+  await fixture.digestQueue.stop();
   const writer = await before(store);
   disk.failAt(step, forGood, fault);
   await change(store, writer).catch((error) => assert.match(error.message, /injected/));

@@ -114,7 +114,9 @@ class Group {
   }
 
   async assertGets(node: number, index: number): Promise<void> {
-    await this.nodes[node]!.told(`received ${internalBlockId(ID, index)}_1001 ${this.internalBlocks[index]!.length}`);
+    await this.nodes[node]!.awaitEvent(
+      `received ${internalBlockId(ID, index)}_1001 ${this.internalBlocks[index]!.length}`,
+    );
     assert.ok(fs.readFileSync(this.fileOf(node, index)).equals(this.internalBlocks[index]!), `internal block ${index}`);
   }
 
@@ -156,7 +158,7 @@ test('empty internal blocks and excluded internal blocks are not reconstructed',
   const group = await Group.start(t, 700);
   await group.command([4], [5, 6], [0]);
   await group.assertGets(5, 3);
-  assert.deepEqual([group.worker.counters.internalBlocks, group.nodes[6]!.heard], [1, []]);
+  assert.deepEqual([group.worker.counters.internalBlocks, group.nodes[6]!.events], [1, []]);
 });
 
 test('a damaged source is replaced by another, and a dead target does not stop the other', async (t) => {
@@ -174,8 +176,8 @@ test('a damaged source is replaced by another, and a dead target does not stop t
 test('an internal block that was decoded wrongly, or only in part, never becomes a replica', async (t) => {
   const group = await Group.start(t, DATA.length);
   const { compute } = ErasureCoder.prototype;
-  const spoiled = t.mock.method(ErasureCoder.prototype, 'compute');
-  spoiled.mock.mockImplementationOnce(function (this: ErasureCoder, ...args) {
+  const faultyCompute = t.mock.method(ErasureCoder.prototype, 'compute');
+  faultyCompute.mock.mockImplementationOnce(function (this: ErasureCoder, ...args) {
     const cells = compute.apply(this, args);
     cells[1]![77]! ^= 1;
     return cells;

@@ -23,9 +23,9 @@ test('the first hsync is acknowledged after the directory was synced too', async
   );
 
   syncDirectory.mock.mockImplementation(() => Promise.reject(new Error('the disk refuses')));
-  const unlucky = await TestBlockWriter.open(client, [node.info], testBlock(2));
-  unlucky.packet(0, testData(512), { sync: true });
-  await assert.rejects(unlucky.ack(), ConnectionLost);
+  const failingWriter = await TestBlockWriter.open(client, [node.info], testBlock(2));
+  failingWriter.packet(0, testData(512), { sync: true });
+  await assert.rejects(failingWriter.ack(), ConnectionLost);
 });
 
 test('a writer that does not read its acks does not hold up the recovery of its block', async (t) => {

@@ -126,19 +126,19 @@ test('when the client times out, no datanode of the pipeline is blamed for a fai
 
 const REPLACE = 'dfs.client.block.write.replace-datanode-on-failure';
 
-for (const [policy, bestEffort, goesOn] of [
+for (const [policy, bestEffort, shouldContinue] of [
   ['DEFAULT', 'false', false],
   ['DEFAULT', 'true', true],
   ['NEVER', 'false', true],
 ] as const) {
-  const outcome = goesOn ? 'continues with two datanodes' : 'fails';
+  const outcome = shouldContinue ? 'continues with two datanodes' : 'fails';
   test(`without a replacement, with ${policy} and best effort ${bestEffort}, an append ${outcome}`, async (t) => {
     const cluster = await PipelineTestCluster.start(t, 3);
     await rest(cluster.writer(), 0, FLUSHED_BYTES);
     await cluster.dies(1);
     const out = cluster.writer(true, { [`${REPLACE}.policy`]: policy, [`${REPLACE}.best-effort`]: bestEffort });
     const appended = rest(out, FLUSHED_BYTES);
-    if (goesOn) {
+    if (shouldContinue) {
       await appended;
       assert.deepEqual(cluster.locations(DATA), ['dn0', 'dn2']);
     } else await assert.rejects(appended, /Failed to replace a bad datanode .* no more good datanodes being available/);

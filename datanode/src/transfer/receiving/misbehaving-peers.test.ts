@@ -24,7 +24,7 @@ const PACKET_BYTES = 64 * 1024;
 const NOTHING = new Uint8Array(0);
 const client = testClientContext();
 
-async function deafServer() {
+async function stalledServer() {
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1');
   await once(server, 'listening');
   return { server, port: (server.address() as AddressInfo).port };
@@ -33,7 +33,7 @@ async function deafServer() {
 /** A write through a datanode to a socket of the test, which reads nothing unless the test does. */
 async function writeThrough(t: TestContext, options: TestWriteOptions = {}) {
   const node = await TransferTestDatanode.start();
-  const { server, port } = await deafServer();
+  const { server, port } = await stalledServer();
   const target = { id: { ...node.info.id, xferPort: port } };
   const opening = TestBlockWriter.open(client, [node.info, target], testBlock(1), options);
   const [next] = (await once(server, 'connection')) as [Socket];
@@ -56,7 +56,7 @@ async function writeThrough(t: TestContext, options: TestWriteOptions = {}) {
 
 /** How much the kernel takes for a connection that nobody reads. */
 async function kernelBytes(): Promise<number> {
-  const { server, port } = await deafServer();
+  const { server, port } = await stalledServer();
   const socket = connect(port, '127.0.0.1');
   const [[other]] = await Promise.all([once(server, 'connection'), once(socket, 'connect')]);
   let bytes = 0;
@@ -77,7 +77,7 @@ test('a slow datanode gets the whole of a copy that another one forwards', async
   const data = testData((await kernelBytes()) + MB);
   for (let at = 0; at < data.length; at += PACKET_BYTES) writer.packet(at, data.subarray(at, at + PACKET_BYTES));
   writer.packet(data.length, NOTHING, { last: true });
-  await node.told(`received 1_1001 ${data.length}`);
+  await node.awaitEvent(`received 1_1001 ${data.length}`);
   assert.ok((await readTestBlock(client, node.port, testBlock(1), 0, data.length)).data.equals(data));
   const received = (await buffer(next)).length;
   // The data, its checksums, and the headers.

@@ -21,7 +21,7 @@ const TOKEN = { identifier: new Uint8Array(0), password: new Uint8Array(0), kind
 const REPLICATION = 3;
 const BLOCK_BYTES = 1024 * 1024;
 /** A datanode that does not wait for its disk or a timer is never inactive for this many turns. */
-const CALM_TURNS = 30;
+const IDLE_ITERATIONS = 30;
 
 /** A datanode that the test can make fail. */
 interface Member {
@@ -122,11 +122,11 @@ export class PipelineTestCluster {
   async clientSleeps(): Promise<void> {
     for (let second = 0; second < 65; second++) {
       for (const { clock } of this.members.toReversed()) {
-        await this.calm();
+        await this.untilIdle();
         clock.advance(1000);
       }
     }
-    await this.calm();
+    await this.untilIdle();
   }
 
   /** Runs `work`, and moves the clock while the writer still waits for a datanode that hangs. */
@@ -162,7 +162,7 @@ export class PipelineTestCluster {
 
   /** Moves the clocks of all datanodes that do not hang by one second, when everybody waits. */
   private async pass(): Promise<void> {
-    await this.calm();
+    await this.untilIdle();
     this.clock.advance(1000);
     for (const { network, clock } of this.members) if (!network.isHanging) clock.advance(1000);
   }
@@ -173,12 +173,12 @@ export class PipelineTestCluster {
   }
 
   /** Resolves when everybody waits. */
-  private async calm(): Promise<void> {
+  private async untilIdle(): Promise<void> {
     const events = (): number => this.members.reduce((sum, { network }) => sum + network.events, 0);
-    for (let calm = 0, seen = events(); calm < CALM_TURNS; calm++) {
+    for (let idleIterations = 0, seen = events(); idleIterations < IDLE_ITERATIONS; idleIterations++) {
       await fs.promises.stat('.');
       await new Promise((resolve) => setImmediate(resolve));
-      if (events() !== seen || this.usesDisk) calm = 0;
+      if (events() !== seen || this.usesDisk) idleIterations = 0;
       seen = events();
     }
   }

@@ -121,11 +121,11 @@ function copyRequest(targets: DatanodeInfoProto[]): Uint8Array {
 
 test('when a datanode holds much data in memory, each connection may hold only little', () => {
   const pool = new ReceiveSegmentPool();
-  const plenty = pool.allowanceBytes;
+  const initialAllowance = pool.allowanceBytes;
   const held = Array.from({ length: 600 }, () => pool.take(0));
-  assert.ok(pool.allowanceBytes < plenty / 10);
+  assert.ok(pool.allowanceBytes < initialAllowance / 10);
   for (const segment of held) segment.release();
-  assert.equal(pool.allowanceBytes, plenty);
+  assert.equal(pool.allowanceBytes, initialAllowance);
 });
 
 for (const ending of ['goes on', 'goes away'] as const) {
@@ -173,7 +173,7 @@ for (const ending of ['goes on', 'goes away'] as const) {
     if (ending === 'goes on') next.take();
     else next.destroy();
     await sent;
-    await node.told(`received 1_1001 ${data.length}`);
+    await node.awaitEvent(`received 1_1001 ${data.length}`);
     assert.deepEqual(fs.readFileSync(replicaDataPathOnNode(node, 1)), data);
     await node.end();
   });

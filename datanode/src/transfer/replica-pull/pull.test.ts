@@ -28,10 +28,10 @@ async function start(t: TestContext, count: number, security: TestSecuritySettin
   const pull = async () => {
     const worker = new ReplicaPullDispatcher(target.pool);
     const succeeded = await worker.run(orderFor(sources), t.signal);
-    const told = succeeded ? (target.pulled.pop() ?? 'received') : 'failed';
+    const reported = succeeded ? (target.pulled.pop() ?? 'received') : 'failed';
     for (const { directories } of target.store.volumes) assert.deepEqual(fs.readdirSync(directories.tmp), []);
-    if (told !== 'failed') assert.ok(DATA.equals(await readTestReplicaContent(target.store, 5)));
-    return [told, worker.counters.fetchedBytes];
+    if (reported !== 'failed') assert.ok(DATA.equals(await readTestReplicaContent(target.store, 5)));
+    return [reported, worker.counters.fetchedBytes];
   };
   return { target, sources, pull };
 }
@@ -121,15 +121,15 @@ test('a repair is reported before a deletion that has waited for it', async (t) 
   const { target, sources } = await start(t, 2);
   const { store } = target;
   await storeTestReplica(store, BLOCK, DATA);
-  const told = target.pulled;
+  const reported = target.pulled;
   let deleting: Promise<boolean> | undefined;
   store.events.received = () => {
     deleting = invalidateReplica(store, BLOCK.blockId, BLOCK.generationStamp);
   };
-  store.events.deleted = () => told.push('deleted');
+  store.events.deleted = () => reported.push('deleted');
   await new ReplicaPullDispatcher(target.pool).run(orderFor(sources), t.signal);
   await deleting;
-  assert.deepEqual(told, ['verified', 'deleted']);
+  assert.deepEqual(reported, ['verified', 'deleted']);
 });
 
 test('two replicas corrupt in different places are merged into a good one, and identical corruption changes nothing', async (t) => {

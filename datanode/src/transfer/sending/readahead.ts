@@ -63,7 +63,7 @@ export class Readahead {
   /** 0 if nothing is read ahead. */
   private readonly maxWindowBytes: number;
   /** False if the first window already has the maximum size. */
-  private readonly grows: boolean;
+  private readonly isWindowGrowing: boolean;
   /** Undefined unless the range is all of a large block. */
   private readonly readsWholeBlocks: DataTransferDeps['readsWholeBlocks'] | undefined;
   /** The windows that the reader has not passed, in order. */
@@ -100,7 +100,7 @@ export class Readahead {
     const isSequential = isReadCompletely || this.readsWholeBlocks?.get(client) === true;
     this.sequentialFrom = range.startBytes + (isSequential ? 0 : SEQUENTIAL_BYTES);
     this.maxWindowBytes = lengthBytes <= SHORT_RANGE_BYTES ? 0 : Math.max(0, Math.min(wantedBytes, limitBytes));
-    this.grows = !isSequential && strategy?.readahead === undefined;
+    this.isWindowGrowing = !isSequential && strategy?.readahead === undefined;
     this.position = this.evictedBytes = range.startBytes;
   }
 
@@ -149,7 +149,7 @@ export class Readahead {
     const { clock, range } = this;
     const windowBytes = Math.min(
       this.maxWindowBytes,
-      this.grows ? grownWindow(startBytes - range.startBytes) : Infinity,
+      this.isWindowGrowing ? grownWindow(startBytes - range.startBytes) : Infinity,
     );
     // A short remainder is not worth a seek of its own.
     const isLast = range.endBytes - startBytes <= windowBytes * 1.25;

@@ -7,8 +7,8 @@ import type { TransferSocket } from './sockets.js';
 /** Both ends of a link, with everything that they have received. */
 class Ends {
   readonly clock = new VirtualClock();
-  readonly heard: number[] = [];
-  readonly told: number[] = [];
+  readonly serverReceived: number[] = [];
+  readonly clientReceived: number[] = [];
   readonly closed: string[] = [];
   readonly adopted: Uint8Array[] = [];
   adopts = false;
@@ -23,7 +23,7 @@ class Ends {
         return {
           room: () => this.memory,
           filled: (count) => {
-            this.heard.push(...this.memory.subarray(0, count));
+            this.serverReceived.push(...this.memory.subarray(0, count));
           },
           adopt: (bytes) => this.adopts && this.adopted.push(bytes) > 0,
           ended: () => assert.fail('a link never closes in one direction only'),
@@ -34,7 +34,7 @@ class Ends {
       },
       {
         bytes: (chunk) => {
-          this.told.push(...chunk);
+          this.clientReceived.push(...chunk);
           return true;
         },
         closed: (error) => {
@@ -58,9 +58,9 @@ test('what one end sends arrives at the other, in order and after the call', asy
     done++;
   });
   response.fill(0);
-  assert.deepEqual([ends.heard, ends.told, done], [[], [], 0]);
+  assert.deepEqual([ends.serverReceived, ends.clientReceived, done], [[], [], 0]);
   await later();
-  assert.deepEqual([ends.heard, ends.told, done], [[1, 2, 3, 4, 5, 6], [7, 8], 1]);
+  assert.deepEqual([ends.serverReceived, ends.clientReceived, done], [[1, 2, 3, 4, 5, 6], [7, 8], 1]);
 });
 
 test('a server gets packets without copying when it can accept them', async () => {
@@ -69,12 +69,12 @@ test('a server gets packets without copying when it can accept them', async () =
   const packet = new Uint8Array(4096).fill(5);
   ends.link.send([Uint8Array.of(1, 2), packet]);
   await later();
-  assert.deepEqual(ends.heard, [1, 2]);
+  assert.deepEqual(ends.serverReceived, [1, 2]);
   assert.deepEqual([ends.adopted.length, ends.adopted[0] === packet], [1, true]);
   ends.adopts = false;
   ends.link.send([packet]);
   await later();
-  assert.equal(ends.heard.length, 2 + packet.length);
+  assert.equal(ends.serverReceived.length, 2 + packet.length);
 });
 
 test('a server that pauses makes the client wait', async () => {
@@ -86,10 +86,10 @@ test('a server that pauses makes the client wait', async () => {
     drained = true;
   });
   await later();
-  assert.deepEqual([ends.heard.length, drained], [0, false]);
+  assert.deepEqual([ends.serverReceived.length, drained], [0, false]);
   ends.socket.resume();
   await waiting;
-  assert.equal(ends.heard.length, 1024 * 1024);
+  assert.equal(ends.serverReceived.length, 1024 * 1024);
 });
 
 test('either end closes both, once, and earlier data of the server is still delivered', async () => {
@@ -97,7 +97,7 @@ test('either end closes both, once, and earlier data of the server is still deli
   ends.socket.write(Uint8Array.of(9));
   ends.socket.finish();
   await later();
-  assert.deepEqual([ends.told, ends.closed], [[9], ['server well', 'client well']]);
+  assert.deepEqual([ends.clientReceived, ends.closed], [[9], ['server well', 'client well']]);
   ends.link.destroy();
   await later();
   assert.equal(ends.closed.length, 2);
@@ -106,7 +106,7 @@ test('either end closes both, once, and earlier data of the server is still deli
   broken.link.send([Uint8Array.of(1)]);
   broken.link.destroy(new Error('given up'));
   await later();
-  assert.deepEqual([broken.heard, broken.closed], [[], ['server given up', 'client given up']]);
+  assert.deepEqual([broken.serverReceived, broken.closed], [[], ['server given up', 'client given up']]);
   assert.equal(broken.link.send([Uint8Array.of(1)]), true);
   await broken.link.drained();
 });

@@ -92,7 +92,7 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
         await traceUnappliedEntries(config, env, print);
         await print('All entries were applied to a copy of the store.');
       }
-      if (!isDryRun) terminal.out(textOf(await restoreAsSoleMember(config, env, discardFrom)));
+      if (!isDryRun) terminal.out(formatRestoreResult(await restoreAsSoleMember(config, env, discardFrom)));
       return 0;
     }
     const path = resolve(context.workingDirectory, file);
@@ -101,7 +101,7 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
       terminal.out(`${isJson ? JSON.stringify(report) : formatLossReport(report)}\n`);
     }
     if (isDryRun) return 0;
-    const text = textOf(await restoreBackup(config, env, path, overwrites === true));
+    const text = formatRestoreResult(await restoreBackup(config, env, path, overwrites === true));
     // With --json, standard output has only the report.
     if (isJson) terminal.err(text);
     else terminal.out(text);
@@ -111,7 +111,7 @@ async function prepare(args: readonly string[], context: CommandContext): Promis
   }
 }
 
-function textOf({ self, lost, lastIndex, from, secret }: RestoreResult): string {
+function formatRestoreResult({ self, lost, lastIndex, from, secret }: RestoreResult): string {
   const others = from?.backup.nameservices.filter((state) => state !== from.state).map(({ name }) => name) ?? [];
   return [
     from === undefined ? '' : `Restored the ${describeBackup(from.backup)}\n`,

@@ -28,7 +28,7 @@ const MIN_FREE_BYTES = 1 << 20;
 
 /** What is to be restored. */
 interface Wanted {
-  /** See `groupIdOf`. */
+  /** See `raftGroupIdOf`. */
   readonly clusterId: string;
   readonly file: string;
   readonly overwrites: boolean;

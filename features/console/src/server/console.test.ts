@@ -107,16 +107,16 @@ test('an open page receives the state at once, and changes of the Raft group are
   const response = await fetch(`http://${address}/api/v1/events`);
   assert.equal(response.headers.get('content-type'), 'text/event-stream; charset=utf-8');
   let text = '';
-  const heard = async (pattern: RegExp) => {
+  const readUntil = async (pattern: RegExp) => {
     for await (const chunk of response.body?.values({ preventCancel: true }) ?? []) {
       text += Buffer.from(chunk).toString();
       if (pattern.test(text)) return;
     }
   };
-  await heard(/event: overview\ndata: .*"leader":"nn1".*\n\n/);
+  await readUntil(/event: overview\ndata: .*"leader":"nn1".*\n\n/);
   leads = undefined;
   changed();
-  await heard(/event: overview\ndata: .*"leader":null.*\n\n/);
+  await readUntil(/event: overview\ndata: .*"leader":null.*\n\n/);
   assert.match(text, /^retry: 1000\n\n/);
 });
 

@@ -13,9 +13,9 @@ export interface LiveUpdateOptions {
   readonly watchGroup: (listener: () => void) => () => void;
 }
 
-const LOOK_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 /** After this many checks without updates, a keep-alive is sent on each connection. */
-const QUIET_LOOKS = 15;
+const QUIET_POLLS = 15;
 /** A listener that is this far behind with reading is disconnected. It will connect again. */
 const MAX_WAITING_BYTES = 1 << 20;
 const MAX_LISTENERS = 1000;
@@ -30,14 +30,14 @@ export class LiveUpdateBroadcaster {
   private readonly listeners = new Set<ServerResponse>();
   private readonly limit = new FairConnectionLimit(MAX_LISTENERS, 'newest');
   /** For each event name: the data that was sent last, and a text that shows whether it has changed. */
-  private readonly told = new Map<string, { readonly data: string; readonly mark: string }>();
+  private readonly lastSent = new Map<string, { readonly data: string; readonly mark: string }>();
   private readonly checks: PeriodicTask;
   private quietChecks = 0;
   private readonly unwatch: () => void;
 
   constructor(options: LiveUpdateOptions) {
     this.options = options;
-    this.checks = new PeriodicTask(options.clock, LOOK_MS, () => this.check());
+    this.checks = new PeriodicTask(options.clock, POLL_INTERVAL_MS, () => this.check());
     this.unwatch = options.watchGroup(() => this.checks.runNow());
   }
 
@@ -53,7 +53,7 @@ export class LiveUpdateBroadcaster {
         ...(reply.getHeaders() as OutgoingHttpHeaders),
         'Content-Type': 'text/event-stream; charset=utf-8',
       });
-      response.write(PREAMBLE + [...this.told].map(([name, { data }]) => eventText(name, data)).join(''));
+      response.write(PREAMBLE + [...this.lastSent].map(([name, { data }]) => eventText(name, data)).join(''));
       response.on('close', () => {
         this.listeners.delete(response);
         this.limit.remove(response);
@@ -77,7 +77,7 @@ export class LiveUpdateBroadcaster {
 
   private async check(): Promise<void> {
     if (this.listeners.size > 0) return this.send(await this.options.updates());
-    this.told.clear();
+    this.lastSent.clear();
     this.checks.stop();
   }
 
@@ -87,11 +87,11 @@ export class LiveUpdateBroadcaster {
       const data = JSON.stringify(value);
       // Every sample is sent. In the other parts, a new time alone does not count as a change.
       const mark = name === 'sample' ? data : JSON.stringify({ ...value, atMs: 0 });
-      if (this.told.get(name)?.mark === mark) continue;
-      this.told.set(name, { data, mark });
+      if (this.lastSent.get(name)?.mark === mark) continue;
+      this.lastSent.set(name, { data, mark });
       text += eventText(name, data);
     }
-    if (text === '' && ++this.quietChecks < QUIET_LOOKS) return;
+    if (text === '' && ++this.quietChecks < QUIET_POLLS) return;
     this.quietChecks = 0;
     for (const response of this.listeners) {
       if (response.writableLength > MAX_WAITING_BYTES) response.destroy();

@@ -30,9 +30,9 @@ export const metaCommand: Command = {
       const [name = '', ...rest] = generic.rest;
       const load = Object.hasOwn(SUBCOMMANDS, name) ? SUBCOMMANDS[name] : undefined;
       if (load !== undefined) return await (await load())(generic, rest, context);
-      const asked = ['', 'help', '-h', '-help', '--help'].includes(name);
-      terminal[asked ? 'out' : 'err'](asked ? USAGE : `rfs meta: unknown command "${name}"\n${USAGE}`);
-      return asked ? 0 : 2;
+      const wantsHelp = ['', 'help', '-h', '-help', '--help'].includes(name);
+      terminal[wantsHelp ? 'out' : 'err'](wantsHelp ? USAGE : `rfs meta: unknown command "${name}"\n${USAGE}`);
+      return wantsHelp ? 0 : 2;
     } catch (error) {
       const { path, message } = error as NodeJS.ErrnoException;
       // A local file or directory, such as the export cache, cannot be written.

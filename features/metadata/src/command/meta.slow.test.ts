@@ -20,7 +20,7 @@ test('rfs meta answers questions in SQL and by name, and keeps the tables until 
     assert.equal(code, 0, `${words.join(' ')}: ${err}`);
     return out;
   };
-  const ask = async (...words: readonly string[]): Promise<readonly Row[]> =>
+  const runQuery = async (...words: readonly string[]): Promise<readonly Row[]> =>
     JSON.parse(await run('meta', 'query', '--json', ...words));
   const put = async (bytes: number, ...paths: readonly string[]): Promise<void> => {
     const file = join(directory, 'data');
@@ -34,30 +34,31 @@ test('rfs meta answers questions in SQL and by name, and keeps the tables until 
   await run('fs', '-createSnapshot', '/a', 'before');
 
   const sum = 'select count(*) as files, sum(length) as length from files where accessed > now() - interval 90 day';
-  assert.deepEqual(await ask(sum), [{ files: 4, length: 3300 }]);
+  assert.deepEqual(await runQuery(sum), [{ files: 4, length: 3300 }]);
   const kept = () =>
     statSync(join(directory, 'rfs-tables', readdirSync(join(directory, 'rfs-tables')).sort()[1] ?? '')).mtimeMs;
   const madeMs = kept();
-  assert.deepEqual(await ask(sum), [{ files: 4, length: 3300 }]);
+  assert.deepEqual(await runQuery(sum), [{ files: 4, length: 3300 }]);
   assert.equal(kept(), madeMs, 'nothing has changed, so the table is used again');
   for (const name of readdirSync(join(directory, 'rfs-tables'))) {
     if (name.endsWith('.parquet')) rmSync(join(directory, 'rfs-tables', name));
   }
-  assert.deepEqual(await ask(sum), [{ files: 4, length: 3300 }], 'a table that was deleted is made again');
+  assert.deepEqual(await runQuery(sum), [{ files: 4, length: 3300 }], 'a table that was deleted is made again');
   await put(900, '/a/five.csv');
-  assert.deepEqual(await ask(sum, '--path', '/a'), [{ files: 4, length: 4100 }]);
-  assert.deepEqual(await ask(sum), [{ files: 5, length: 4200 }]);
+  assert.deepEqual(await runQuery(sum, '--path', '/a'), [{ files: 4, length: 4100 }]);
+  assert.deepEqual(await runQuery(sum), [{ files: 5, length: 4200 }]);
 
-  const named = async (name: string, ...words: readonly string[]): Promise<Row> => (await ask(name, ...words))[0] ?? {};
+  const named = async (name: string, ...words: readonly string[]): Promise<Row> =>
+    (await runQuery(name, ...words))[0] ?? {};
   assert.deepEqual(await named('largest'), { directory: '/a/b', files: 1, length: 3000, space: 3000 });
   assert.deepEqual(await named('small'), { directory: '/a', small_files: 3, length: 1100, merged: 1, saved: 2 });
-  assert.deepEqual(await ask('cold'), []);
+  assert.deepEqual(await runQuery('cold'), []);
   assert.equal((await named('cold', '--days', '0')).files, 5);
   const { copies, wasted, first, last } = await named('duplicates');
   assert.deepEqual([copies, wasted, first, last], [3, 200, '/a/one.txt', '/c/three']);
   assert.equal((await named('owners')).length, 4200);
   assert.deepEqual(
-    (await ask('extensions')).map(({ extension, files }) => [extension, files]),
+    (await runQuery('extensions')).map(({ extension, files }) => [extension, files]),
     [
       ['csv', 2],
       ['txt', 2],
@@ -65,7 +66,7 @@ test('rfs meta answers questions in SQL and by name, and keeps the tables until 
     ],
   );
   assert.deepEqual(
-    (await ask('sizes')).map(({ size_up_to: size, files }) => [size, files]),
+    (await runQuery('sizes')).map(({ size_up_to: size, files }) => [size, files]),
     [
       [128, 3],
       [1024, 1],
@@ -73,7 +74,7 @@ test('rfs meta answers questions in SQL and by name, and keeps the tables until 
     ],
   );
   assert.equal((await named('ages')).files, 5);
-  assert.deepEqual(await ask('growth', '--path', '/a', '--before', 'before'), [
+  assert.deepEqual(await runQuery('growth', '--path', '/a', '--before', 'before'), [
     { directory: '/a', new_files: 1, growth: 900, length: 1100 },
   ]);
 
@@ -84,18 +85,18 @@ test('rfs meta answers questions in SQL and by name, and keeps the tables until 
   assert.equal(await run('meta', 'query', 'select 1 as one, null as none', '--csv'), 'one,none\n1,\n');
   const file = join(directory, 'answer.parquet');
   await run('meta', 'query', 'owners', '--parquet', file);
-  assert.deepEqual(await ask(`select files from '${file}'`), [{ files: 5 }]);
+  assert.deepEqual(await runQuery(`select files from '${file}'`), [{ files: 5 }]);
 
   const columnsOf = (source: string): string =>
     `select string_agg(column_name || ' ' || column_type) as columns from (describe ${source})`;
   for (const table of ['files', 'directories', 'blocks', 'replicas']) {
     const answer = await fetch(`${cluster.description.webhdfs}/api/v1/export?table=${table}`);
     writeFileSync(file, Buffer.from(await answer.arrayBuffer()));
-    const [known, exported] = await ask(`${columnsOf(table)} union all ${columnsOf(`select * from '${file}'`)}`);
+    const [known, exported] = await runQuery(`${columnsOf(table)} union all ${columnsOf(`select * from '${file}'`)}`);
     assert.deepEqual(known, exported, `the columns of ${table}`);
   }
   const outer = 'select length from (select path, length from files) order by length desc limit 1';
-  assert.deepEqual(await ask(outer, '--path', '/c'), [{ length: 100 }], 'a name that is not needed');
+  assert.deepEqual(await runQuery(outer, '--path', '/c'), [{ length: 100 }], 'a name that is not needed');
   assert.equal((await named('select * from files', '--path', '/c')).path, '/c/three');
   const wrong = await runRfs(['meta', 'query', 'select nothing from files'], environment);
   assert.deepEqual([wrong.code, /"nothing" not found/.test(wrong.err)], [2, true]);

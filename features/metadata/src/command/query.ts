@@ -55,17 +55,17 @@ export async function runQueryCommand(
     .wrap(100);
   const found = await parseOptions('rfs meta query', parser, args, terminal);
   if (typeof found === 'number') return found;
-  const questions = (found as unknown as { readonly _: readonly string[] })._;
-  if (questions.length !== 1 || questions[0]?.trim() === '')
+  const positionals = (found as unknown as { readonly _: readonly string[] })._;
+  if (positionals.length !== 1 || positionals[0]?.trim() === '')
     throw new UsageError('expected one query; see rfs meta query --help');
   const { path, top, days, before, json, csv, parquet } = found;
   for (const [name, value] of Object.entries({ top, days })) {
     if (!Number.isSafeInteger(value) || value < 0) throw new UsageError(`--${name} must be an integer`);
   }
-  const question = questions[0] as string;
-  const preset = Object.hasOwn(PRESET_QUERIES, question) ? PRESET_QUERIES[question] : undefined;
-  if (preset === undefined && /^\w+$/.test(question)) {
-    throw new UsageError(`unknown predefined query "${question}"; see rfs meta query --help`);
+  const queryText = positionals[0] as string;
+  const preset = Object.hasOwn(PRESET_QUERIES, queryText) ? PRESET_QUERIES[queryText] : undefined;
+  if (preset === undefined && /^\w+$/.test(queryText)) {
+    throw new UsageError(`unknown predefined query "${queryText}"; see rfs meta query --help`);
   }
   const maxAgeMs = found['max-age'] === undefined ? undefined : found['max-age'] * 1000;
   return withBackupTables(found.backup, context, async (backup) => {
@@ -79,8 +79,8 @@ export async function runQueryCommand(
     };
     const sql =
       preset === undefined
-        ? question
-        : preset.sql({ top, days, before: question === 'growth' ? await earlier() : undefined });
+        ? queryText
+        : preset.sql({ top, days, before: queryText === 'growth' ? await earlier() : undefined });
     let time = '';
     await database.run(createEmptyTablesSql());
     for (const [name, columns] of await database.columnsIn(sql)) {
@@ -92,9 +92,9 @@ export async function runQueryCommand(
       await database.run(`copy (${sql}) to ${quoteSqlLiteral(resolve(workingDirectory, parquet))} (format parquet)`);
       return 0;
     }
-    const answer = await database.ask(sql);
+    const result = await database.ask(sql);
     terminal.out(
-      json ? formatResultAsJson(answer) : csv ? formatResultAsCsv(answer) : formatResultAsTable(answer, preset?.bars),
+      json ? formatResultAsJson(result) : csv ? formatResultAsCsv(result) : formatResultAsTable(result, preset?.bars),
     );
     if (time !== '' && terminal.interactive) terminal.err(`The namespace of ${time}.\n`);
     return 0;

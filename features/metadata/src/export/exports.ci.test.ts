@@ -143,8 +143,8 @@ test('large attributes end a group of rows early, so that its memory is bounded'
     h.run('root', CommandKind.MKDIRS, { path: `/${count}`, mode: 0o755, createParent: true });
     h.run('root', CommandKind.SET_XATTR, { path: `/${count}`, name: 'a', ...attribute });
   }
-  const asked = { path: '/', table: 'directories', format: 'csv', columns: undefined, rows: true } as const;
-  const job = ExportJob.begin(h.store, { ...asked, user: 'root', groups: [], superuser: true, defaultPolicy: 7 });
+  const selection = { path: '/', table: 'directories', format: 'csv', columns: undefined, rows: true } as const;
+  const job = ExportJob.begin(h.store, { ...selection, user: 'root', groups: [], superuser: true, defaultPolicy: 7 });
   assert.ok(!isFailure(job));
   while (job.read()) assert.ok(job.take(undefined).length < 4 << 20);
   assert.equal(job.rows, 3001);

@@ -56,7 +56,7 @@ function open(settings: Partial<QuerySettings> = {}) {
   };
 }
 
-const ask = open();
+const runQuery = open();
 
 /** Waits until the process of a query runs. */
 async function niceOfQuery(): Promise<number> {
@@ -69,9 +69,9 @@ async function niceOfQuery(): Promise<number> {
 
 test('a query sees only what its user may see', async () => {
   const sql = 'select path from directories where depth = 2 order by path';
-  assert.equal(await ask(sql, 'root'), '[["/private/secret"],["/public/plain"]]');
-  assert.equal(await ask(sql), '[["/public/plain"]]');
-  assert.match(await ask(sql, 'ann', '/private'), /Permission denied: user=ann/);
+  assert.equal(await runQuery(sql, 'root'), '[["/private/secret"],["/public/plain"]]');
+  assert.equal(await runQuery(sql), '[["/public/plain"]]');
+  assert.match(await runQuery(sql, 'ann', '/private'), /Permission denied: user=ann/);
 });
 
 test('a query reaches no file, no extension and no network', async () => {
@@ -90,30 +90,33 @@ test('a query reaches no file, no extension and no network', async () => {
     "set memory_limit = '1TB'",
   ];
   for (const sql of attempts)
-    assert.match(await ask(sql), /disabled|locked|syntax error at or near "(attach|install|set)"/, sql);
-  assert.match(await ask(`select 1; copy directories to '${target}'`), /one SQL statement/);
+    assert.match(await runQuery(sql), /disabled|locked|syntax error at or near "(attach|install|set)"/, sql);
+  assert.match(await runQuery(`select 1; copy directories to '${target}'`), /one SQL statement/);
   assert.equal(existsSync(target), false);
 });
 
 test('rows, bytes, memory and time are limited', async () => {
-  assert.match(await ask('from range(1000000000000)'), /^truncated \[\[0\],.*,\[999\]\]$/);
-  assert.match(await ask("select repeat('x', 3000000)"), /larger than 2 MiB/);
-  assert.match(await ask('select list(range) from range(1000000000)'), /Out of Memory/);
+  assert.match(await runQuery('from range(1000000000000)'), /^truncated \[\[0\],.*,\[999\]\]$/);
+  assert.match(await runQuery("select repeat('x', 3000000)"), /larger than 2 MiB/);
+  assert.match(await runQuery('select list(range) from range(1000000000)'), /Out of Memory/);
   // DuckDB does not count this memory.
-  assert.match(await ask("select length(repeat('x', 2000000000 + range)) from range(1)"), /memory|alloc/i);
+  assert.match(await runQuery("select length(repeat('x', 2000000000 + range)) from range(1)"), /memory|alloc/i);
   assert.match(await open({ timeoutMs: 500 })(ENDLESS), /Its time limit is 0.5 s/);
   assert.match(await open({ enabled: false })('select 1'), /rfs.query.enabled/);
 });
 
 test('a user has one query at a time, and can stop it', async () => {
   const unwanted = new AbortController();
-  const first = ask(ENDLESS, 'ann', '/', unwanted.signal);
-  assert.match(await ask('select 1'), /ann already has 1 running queries/);
-  assert.equal(await ask('select 1', 'bob'), '[[1]]');
+  const first = runQuery(ENDLESS, 'ann', '/', unwanted.signal);
+  assert.match(await runQuery('select 1'), /ann already has 1 running queries/);
+  assert.equal(await runQuery('select 1', 'bob'), '[[1]]');
   assert.equal(await niceOfQuery(), Math.min(getPriority() + 5, 19));
   unwanted.abort();
   assert.match(await first, /was stopped/);
-  assert.equal(await ask("select 9007199254740993, 'nan'::double, null, ''"), '[["9007199254740993","NaN",null,""]]');
+  assert.equal(
+    await runQuery("select 9007199254740993, 'nan'::double, null, ''"),
+    '[["9007199254740993","NaN",null,""]]',
+  );
 });
 
 test('a query that sleeps ends also if no namenode stops it', async () => {

@@ -8,7 +8,7 @@ import type { QueryProcessInput, QueryProcessOutput } from './messages.js';
 
 const PROGRAM = fileURLToPath(new URL('./query-process.js', import.meta.url));
 /** The size limit of a query result, because the namenode parses it synchronously. */
-const MAX_ANSWER_BYTES = 2 * 1024 ** 2;
+const MAX_RESULT_BYTES = 2 * 1024 ** 2;
 
 /**
  * The kernel enforces these limits, whatever DuckDB does: memory in KiB, CPU time in seconds, no core dump, and no byte
@@ -43,7 +43,7 @@ export async function runQueryInSandbox<Found extends QueryProcessOutput>(
   // A process that ends before it has read its task is reported by its exit code.
   child.stdin?.on('error', () => undefined).end(JSON.stringify(task));
   const [text, [code, killedBy]] = await Promise.all([
-    readAnswer(child.stdout as Readable, kill),
+    readResult(child.stdout as Readable, kill),
     once(child, 'close'),
   ]);
   signal.removeEventListener('abort', kill);
@@ -58,13 +58,13 @@ export async function runQueryInSandbox<Found extends QueryProcessOutput>(
   return outcome as Found;
 }
 
-/** Reads the output of the query process. Undefined if it exceeds `MAX_ANSWER_BYTES`. */
-async function readAnswer(output: Readable, kill: () => void): Promise<string | undefined> {
+/** Reads the output of the query process. Undefined if it exceeds `MAX_RESULT_BYTES`. */
+async function readResult(output: Readable, kill: () => void): Promise<string | undefined> {
   let text = '';
   let length = 0;
   for await (const chunk of output.setEncoding('utf8') as AsyncIterable<string>) {
     length += Buffer.byteLength(chunk);
-    if (length > MAX_ANSWER_BYTES) {
+    if (length > MAX_RESULT_BYTES) {
       kill();
       return undefined;
     }

@@ -90,7 +90,8 @@ export class ExportEndpoint {
       const full = permits.acquire(user);
       if (full !== undefined) return sendHttpRefusal(reply, failure('RetriableException', full));
       const start: StartExport = isJoined
-        ? (asked, listener) => createFederatedExporter(this.options)(asked, listener, httpLoginOf(request).identity)
+        ? (exportRequest, listener) =>
+            createFederatedExporter(this.options)(exportRequest, listener, httpLoginOf(request).identity)
         : startExport;
       const changes = () => (caller.superuserByRight ? 0 : service.stateId);
       const made = new ExportStream(

@@ -19,7 +19,7 @@ import { waitForCommittedChanges } from './export-endpoint.js';
 
 const MAX_SQL_LENGTH = 16_384;
 
-const answer = Type.Object({
+const responseSchema = Type.Object({
   columns: arraySchema(Type.Object({ name: stringSchema, kind: enumSchema(['bytes', 'number', 'other']) })),
   rows: arraySchema(arraySchema(Type.Unknown({ description: 'A number that a double cannot hold is a string.' }))),
   truncated: booleanSchema,
@@ -64,7 +64,7 @@ export function queryRoutes(queries: SqlQueryService, service: ClientService): r
           Type.String({ description: `A snapshot of the path, for the table ${SNAPSHOT_TABLE_NAME}.` }),
         ),
       }),
-      reply: answer,
+      reply: responseSchema,
       run: async ({ caller, identity, body, signal }) => {
         const query = { path: '/', snapshot: '', ...body, identity };
         const found =

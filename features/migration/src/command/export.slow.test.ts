@@ -103,8 +103,8 @@ test('files stay open through an export and an import: a writer goes on, and a r
   const [writer, other] = [dfsClientOf(cluster), dfsClientOf(cluster)];
   t.after(() => [writer, other].map((client) => client.close()));
   await rfs('ec', '-enablePolicy', '-policy', 'XOR-2-1-1024k');
-  const [goesOn, left] = [await writer.create('/goes-on'), await writer.create('/left')];
-  for (const out of [goesOn, left]) await out.write(Buffer.from('flushed')).then(() => out.hflush());
+  const [continued, left] = [await writer.create('/goes-on'), await writer.create('/left')];
+  for (const out of [continued, left]) await out.write(Buffer.from('flushed')).then(() => out.hflush());
   const striped = await writer.create('/striped', { ecPolicyName: 'XOR-2-1-1024k' });
   await striped.write(Buffer.alloc(7 << 20, 'striped'));
   const top = join(cluster.description.conf, '..');
@@ -120,8 +120,8 @@ test('files stay open through an export and an import: a writer goes on, and a r
   t.after(() => adopted.end('SIGKILL'));
   await adopted.rpc();
   const hasReported = async () => (await other.datanodeReport()).filter(({ numBlocks }) => numBlocks).length === 3;
-  await goesOn.write(Buffer.from(' and more'));
-  await goesOn.close();
+  await continued.write(Buffer.from(' and more'));
+  await continued.close();
   await until('all datanodes have reported', hasReported);
   for (const path of ['/left', '/striped']) await until(`${path} is recovered`, () => other.recoverLease(path));
   assert.equal((await rfs('fs', '-cat', '/goes-on', '/left')).out, 'flushed and moreflushed');

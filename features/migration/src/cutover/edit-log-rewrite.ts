@@ -29,7 +29,7 @@ export class EditLogRewriteDetector {
       if ('path' in op || (isFirst && last === undefined)) last = op;
       yield op;
     }
-    if (last !== undefined) writePrivateFile(this.path, textOf(last));
+    if (last !== undefined) writePrivateFile(this.path, formatOp(last));
   }
 
   /** Yields ops that a recovery of Apache's journal may still discard. A store that contains one is never reused. */
@@ -49,7 +49,7 @@ export class EditLogRewriteDetector {
     if (text === TENTATIVE) return false;
     try {
       for await (const op of editsAfter(this.storage, Number.parseInt(text, 10) - 1, 'committed', this.env))
-        return textOf(op) === text;
+        return formatOp(op) === text;
     } catch (error) {
       if (!(error instanceof MissingEditsError)) throw error;
     }
@@ -61,6 +61,6 @@ export class EditLogRewriteDetector {
   }
 }
 
-function textOf(op: EditOp): string {
+function formatOp(op: EditOp): string {
   return `${op.txid} ${inspect(op, { depth: null })}\n`;
 }

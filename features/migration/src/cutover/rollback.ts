@@ -52,7 +52,7 @@ export interface RollbackExportReport extends LossReport {
 export async function exportToApache(
   config: Config,
   system: OfflineCommandEnv,
-  { force, dryRun, layout: asked }: RollbackExportOptions,
+  { force, dryRun, layout: requestedLayout }: RollbackExportOptions,
   report: (report: RollbackExportReport) => void,
 ): Promise<SavedImage | undefined> {
   const { checkHandBackToApache, checkOneNameservice, findRollbackObstacles, handBackToApache, rehearseImage } =
@@ -61,7 +61,7 @@ export async function exportToApache(
   try {
     const directories = await openExistingNameDirectories(config, system, lifecycle);
     const { namespace, isSoleVoter } = await openFullyReplayedNamespace(config, system, directories, lifecycle);
-    const layout = asked ?? readMigrationTrial(namespace.tree.store)?.layoutVersion ?? NEWEST_LAYOUT_VERSION;
+    const layout = requestedLayout ?? readMigrationTrial(namespace.tree.store)?.layoutVersion ?? NEWEST_LAYOUT_VERSION;
     const target = { layout, scratchDirectory: directories.first };
     const federation = checkOneNameservice(namespace.tree);
     const mayLag = !isSoleVoter && !namespace.state.safeMode;

@@ -51,7 +51,7 @@ const CACHED_SNAPSHOTS = 1_000_000;
  * A continuous period in which an inode had one location (parent and name). `last` is undefined for the current
  * location.
  */
-interface Stay {
+interface Residency {
   readonly parent: number;
   readonly name: string;
   /** The first snapshot that has the inode at this location; undefined if there is none. */
@@ -153,30 +153,31 @@ export class SnapshotInodeLocations {
     return known ?? this.lastInodeId;
   }
 
-  private staysOf({ history, present }: ExportedInode): Stay[] {
-    const stays: Stay[] = [];
+  private staysOf({ history, present }: ExportedInode): Residency[] {
+    const residencies: Residency[] = [];
     const extend = (parent: number, name: string, last: InodeSnapshotSpan | undefined): void => {
-      const stay = stays.at(-1);
-      const goesOn = stay?.parent === parent && stay.name === name;
-      if (goesOn && stay.last?.snapshot === this.before(parent, last?.since)) stay.last = last;
-      else stays.push({ parent, name, first: last?.since, last });
+      const residency = residencies.at(-1);
+      const isSameLocation = residency?.parent === parent && residency.name === name;
+      if (isSameLocation && residency.last?.snapshot === this.before(parent, last?.since)) residency.last = last;
+      else residencies.push({ parent, name, first: last?.since, last });
     };
     for (const seen of history) if (seen.parent !== undefined) extend(seen.parent, seen.inode.name, seen);
     if (present?.parent) extend(present.parent.id, present.name, undefined);
-    return stays;
+    return residencies;
   }
 
-  private place(id: number, stays: readonly Stay[]): void {
+  private place(id: number, residencies: readonly Residency[]): void {
     // Apache cannot delete a snapshot that has a reference to a link (DstReference needs a diff). So each place gets a copy.
-    if (stays.length > 1 && stays[0]?.last?.inode.kind === InodeKind.SYMLINK) {
-      for (const stay of stays) this.place(stay === stays.at(-1) ? id : ++this.lastInodeId, [stay]);
+    if (residencies.length > 1 && residencies[0]?.last?.inode.kind === InodeKind.SYMLINK) {
+      for (const residency of residencies)
+        this.place(residency === residencies.at(-1) ? id : ++this.lastInodeId, [residency]);
       return;
     }
-    for (const stay of stays) {
-      const { parent, name, first, last } = stay;
-      const isFinal = stay === stays.at(-1);
+    for (const residency of residencies) {
+      const { parent, name, first, last } = residency;
+      const isFinal = residency === residencies.at(-1);
       const reference =
-        stays.length === 1 ? undefined : this.references.append([], this.referenceTo(id, stay, isFinal));
+        residencies.length === 1 ? undefined : this.references.append([], this.referenceTo(id, residency, isFinal));
       const child = { id, name, reference };
       this.addCreated(parent, name, first);
       if (last === undefined) {
@@ -196,7 +197,7 @@ export class SnapshotInodeLocations {
   }
 
   /** Apache records a change of a renamed inode only for snapshots after `dstSnapshotId`. */
-  private referenceTo(referredId: number, { name, first, last }: Stay, isFinal: boolean): ImageReference {
+  private referenceTo(referredId: number, { name, first, last }: Residency, isFinal: boolean): ImageReference {
     if (!isFinal)
       return {
         referredId,

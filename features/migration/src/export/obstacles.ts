@@ -50,12 +50,13 @@ type Target = Pick<ImageWriteOptions, 'layout' | 'scratchDirectory'>;
 
 /** The obstacle if the filesystem has several nameservices, and so cannot be one image; otherwise undefined. */
 export function checkOneNameservice({ federation }: Pick<InodeTree, 'federation'>): RollbackObstacle | undefined {
-  const further = federation?.table.nameservices.slice(1).filter(({ isRemoved }) => !isRemoved) ?? [];
-  if (further.length === 0 && federation?.nonRootName === undefined) return undefined;
+  const additional = federation?.table.nameservices.slice(1).filter(({ isRemoved }) => !isRemoved) ?? [];
+  if (additional.length === 0 && federation?.nonRootName === undefined) return undefined;
   return {
     severity: 'blocker',
     text: 'The file system has several nameservices, but an image can hold only one.',
-    remedy: further.map(({ name }) => `rfs federation remove ${name}`).join('; ') || 'use a namenode of the root group',
+    remedy:
+      additional.map(({ name }) => `rfs federation remove ${name}`).join('; ') || 'use a namenode of the root group',
     losses: [],
   };
 }

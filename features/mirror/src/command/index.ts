@@ -85,7 +85,7 @@ async function runVerb(
   const print = (report: LossReport): void =>
     terminal.out(`${args.isJson ? JSON.stringify(report) : formatLossReport(report)}\n`);
   // With --json, standard output has only the report.
-  const say = (line: string): void => (args.isJson ? terminal.err(`${line}\n`) : terminal.out(`${line}\n`));
+  const printLine = (line: string): void => (args.isJson ? terminal.err(`${line}\n`) : terminal.out(`${line}\n`));
   if (args.verb === 'promote') {
     const losses = () => promotionLosses(source === target ? undefined : source, target, environment);
     const expected = await losses();
@@ -96,7 +96,7 @@ async function runVerb(
     const snapshot = await promoteTarget(target, environment);
     // A running mirror may have completed another round, or the last round may have been dropped.
     print(parseSnapshotName(snapshot)?.timeMs === Date.parse(expected.recoveryPoint ?? '') ? expected : await losses());
-    say(`${target.uri} is promoted and writable. Its last snapshot from the source is ${snapshot}`);
+    printLine(`${target.uri} is promoted and writable. Its last snapshot from the source is ${snapshot}`);
     return 0;
   }
   if (args.verb === 'failback' && args.isDryRun) {
@@ -118,7 +118,7 @@ async function runVerb(
   const options = { ...environment, start, bandwidth, keepMs, usesTargetLayout, skipsFailed } as const;
   return Mirror.use(source, target, options, async (opened) => {
     if (start === 'failback') print(await failbackLosses(source, target, environment));
-    await runRounds(opened, args, environment, say);
+    await runRounds(opened, args, environment, printLine);
     return opened.skippedCount === 0 ? 0 : 1;
   });
 }

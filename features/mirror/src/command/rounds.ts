@@ -16,7 +16,7 @@ export async function runRounds(
   mirror: Mirror,
   args: MirrorArguments,
   environment: MirrorEnvironment,
-  say: (line: string) => void,
+  printLine: (line: string) => void,
 ): Promise<void> {
   const { clock, stop, notify } = environment;
   let failedRounds = 0;
@@ -25,7 +25,7 @@ export async function runRounds(
     for (let { isFull } = args; !stop.aborted; ) {
       const nextMs = clock.monotonicMs() + args.intervalMs;
       try {
-        say(await roundWithProgress(mirror, isFull, environment));
+        printLine(await roundWithProgress(mirror, isFull, environment));
         if (args.isOnce) return;
         isFull = false;
       } catch (error) {

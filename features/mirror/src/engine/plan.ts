@@ -47,13 +47,14 @@ export interface DetectedChanges {
  */
 export function planRound({ vacated, placed, updates }: DetectedChanges): SyncPlan {
   const kept = new Set(placed.map(({ id }) => id));
-  const aside = (id: number): string => joinPath(STAGING_DIRECTORY, `moved-${id}`);
+  const stagingPath = (id: number): string => joinPath(STAGING_DIRECTORY, `moved-${id}`);
   const leaving = vacated.map(
-    ({ path, id }): SyncStep => (kept.has(id) ? { op: 'rename', path, id, to: aside(id) } : { op: 'delete', path, id }),
+    ({ path, id }): SyncStep =>
+      kept.has(id) ? { op: 'rename', path, id, to: stagingPath(id) } : { op: 'delete', path, id },
   );
   const arriving = placed.map(({ path, id, to }) => ({
     op: 'rename' as const,
-    path: isPathIncludedInMirror(path) ? aside(id) : path,
+    path: isPathIncludedInMirror(path) ? stagingPath(id) : path,
     id,
     to,
   }));

@@ -73,10 +73,10 @@ export async function runKilledRound(
   isLast: (method: string, request: unknown) => boolean,
   more: Partial<MirrorOptions> = {},
 ): Promise<string | undefined> {
-  const mortal = [source, target].map(({ authority, root }) => openClusterDirectory(authority, root));
+  const killable = [source, target].map(({ authority, root }) => openClusterDirectory(authority, root));
   const killed = new FailureError(failure('IOException', 'killed'));
   let last: string | undefined;
-  for (const { client } of mortal) {
+  for (const { client } of killable) {
     const { namenodes } = client as unknown as { namenodes: { call: Call; attempt: Call } };
     const call = namenodes.call.bind(namenodes);
     const attempt = namenodes.attempt.bind(namenodes);
@@ -90,11 +90,11 @@ export async function runKilledRound(
     };
   }
   try {
-    await runMirrorRound(mortal[0]!, mortal[1]!, more);
+    await runMirrorRound(killable[0]!, killable[1]!, more);
   } catch (error) {
     if (last === undefined || !(error instanceof FailureError)) throw error;
   } finally {
-    for (const { client } of mortal) client.close();
+    for (const { client } of killable) client.close();
   }
   // Simulates the lease expiry, which takes a minute.
   for (const path of await target.client.snapshots.openFiles('/system/mirror'))

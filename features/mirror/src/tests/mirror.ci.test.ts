@@ -97,10 +97,10 @@ test('entries that any user can make impossible to copy are skipped and reported
   await source.client.mkdirs(`${deep}/${'y'.repeat(7999 - deep.length)}`);
   await runMirrorRound(source, target);
   await source.client.rename2('/hostile/moved', `${deep}/${'z'.repeat(7999 - deep.length)}`);
-  const said: string[] = [];
-  await runMirrorRound(source, target, { notify: (text) => said.push(text) });
-  assert.match(said.join(), /^Skipped: .*d\/secret \(Access is denied/);
-  assert.match(said.join(), /zzz \(Pathname too long/);
+  const messages: string[] = [];
+  await runMirrorRound(source, target, { notify: (text) => messages.push(text) });
+  assert.match(messages.join(), /^Skipped: .*d\/secret \(Access is denied/);
+  assert.match(messages.join(), /zzz \(Pathname too long/);
   assert.equal(await readFileText(target, 'd/good'), 'good');
   assert.equal((await verifyMirror(source, target, testMirrorOptions(), () => {})).differenceCount, 3);
 });

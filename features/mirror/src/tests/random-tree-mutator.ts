@@ -122,17 +122,17 @@ export class RandomTreeMutator {
   }
 
   private async swap(a: string, b: string): Promise<void> {
-    const aside = this.tree.absolute('aside');
-    await this.client.rename2(a, aside);
+    const temporaryPath = this.tree.absolute('aside');
+    await this.client.rename2(a, temporaryPath);
     await this.client.rename2(b, a);
-    await this.client.rename2(aside, b);
+    await this.client.rename2(temporaryPath, b);
   }
 
   private async replace(directory: string, inside: string): Promise<void> {
-    const aside = this.tree.absolute('aside');
-    await this.client.rename2(inside, aside);
+    const temporaryPath = this.tree.absolute('aside');
+    await this.client.rename2(inside, temporaryPath);
     await this.client.delete(directory, true);
-    await this.client.rename2(aside, directory);
+    await this.client.rename2(temporaryPath, directory);
   }
 
   private addAcl({ path, kind }: FileStatus): Promise<void> {

@@ -42,7 +42,7 @@ const OBJECTS_PER_SLICE = 1024;
  * A document must have one of these fields to be accepted. Otherwise any JSON object would count as a document without
  * denials.
  */
-const TELLING_FIELDS: Record<DocumentKind, readonly string[]> = {
+const IDENTIFYING_FIELDS: Record<DocumentKind, readonly string[]> = {
   policies: ['policies', 'serviceDef'],
   roles: ['rangerRoles', 'roleVersion'],
   tags: ['serviceResources', 'tagVersion', 'op'],
@@ -111,7 +111,7 @@ function unknownField(name: string): string {
 }
 
 function checkWhole(document: JsonObjectReader, kind: DocumentKind): JsonObjectReader {
-  const fields = TELLING_FIELDS[kind];
+  const fields = IDENTIFYING_FIELDS[kind];
   if (!fields.some((name) => document.has(name))) throw document.error(`has none of the fields ${fields.join(', ')}`);
   if (document.flag('isDelta') || document.objects('policyDeltas').length > 0) {
     throw document.error('contains only deltas, not the full state');

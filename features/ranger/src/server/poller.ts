@@ -63,7 +63,7 @@ export class PolicyPoller {
   private polled: Polled | undefined;
   private readonly active = new Map<DocumentKind, ActiveDocument>();
   private readonly polling: PeriodicTask;
-  private leads = false;
+  private isLeader = false;
 
   constructor(deps: PollerDeps, settings: PollerSettings) {
     this.deps = deps;
@@ -83,11 +83,11 @@ export class PolicyPoller {
     this.lead(false);
   }
 
-  private lead(leads: boolean): void {
-    if (leads === this.leads) return;
-    this.leads = leads;
+  private lead(isLeader: boolean): void {
+    if (isLeader === this.isLeader) return;
+    this.isLeader = isLeader;
     this.error = undefined;
-    if (leads) this.polling.runNow();
+    if (isLeader) this.polling.runNow();
     else this.polling.stop();
   }
 

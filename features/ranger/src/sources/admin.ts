@@ -77,7 +77,7 @@ export class RangerAdminPolicySource implements PolicySource {
       if (response.status === NOT_MODIFIED && active !== undefined) return active.document;
       throw new RangerDocumentError(`the response has status ${response.status}`);
     }
-    const document = JsonObjectReader.parse(await textOf(response), 'the response');
+    const document = JsonObjectReader.parse(await readBody(response), 'the response');
     if (kind === 'policies' && (document.text('serviceName') !== service || !document.has(field))) {
       throw document.error(`is not a version of the policies of the service ${service}`);
     }
@@ -85,7 +85,7 @@ export class RangerAdminPolicySource implements PolicySource {
   }
 }
 
-async function textOf({ body }: Response): Promise<string> {
+async function readBody({ body }: Response): Promise<string> {
   const decoder = new TextDecoder('utf-8', { fatal: true });
   let text = '';
   let bytes = 0;

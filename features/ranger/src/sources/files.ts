@@ -22,7 +22,7 @@ export class FilePolicySource implements PolicySource {
 
   async read(kind: DocumentKind, active: ActiveDocument | undefined, signal: AbortSignal): Promise<JsonObjectReader> {
     const path = kind === 'policies' ? this.name : this.name.replace(/\.json$/, '') + SUFFIXES[kind];
-    const text = await textOf(path, signal).catch(({ message }: Error) => {
+    const text = await readDocument(path, signal).catch(({ message }: Error) => {
       throw new RangerDocumentError(`${path} cannot be read: ${message}`);
     });
     if (active !== undefined && this.texts.get(active.document) === text) return active.document;
@@ -46,7 +46,7 @@ function checkUniqueFields(text: string, path: string): void {
   }
 }
 
-async function textOf(path: string, signal: AbortSignal): Promise<string> {
+async function readDocument(path: string, signal: AbortSignal): Promise<string> {
   if ((await stat(path)).size > MAX_DOCUMENT_BYTES) throw new Error(`it has more than ${MAX_DOCUMENT_BYTES} bytes`);
   return readFile(path, { encoding: 'utf8', signal });
 }

@@ -113,14 +113,14 @@ export function defineEngineConformanceTests(name: string, newStore: TestStoreFa
     const open = await newStore(t);
     const [winner, late] = await Promise.all([open(), open()]);
     assert.equal(await winner.commit(undefined, bytes('0'), []), true);
-    const goOn = async (): Promise<void> => {
+    const proceed = async (): Promise<void> => {
       for (let count = 0; count < 200; count++)
         assert.equal(await winner.commit(bytes(`${count}`), bytes(`${count + 1}`), []), true);
     };
     const begin = async (): Promise<void> => {
       for (let count = 0; count < 200; count++) assert.equal(await late.commit(undefined, bytes('late'), []), false);
     };
-    await Promise.all([goOn(), begin()]);
+    await Promise.all([proceed(), begin()]);
   });
 
   test(`${name}: exactly one racing writer wins each compare-and-swap of the head, and readers see only whole commits`, async (t) => {

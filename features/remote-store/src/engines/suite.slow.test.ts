@@ -13,7 +13,7 @@ import { openEngine } from './open-engine.js';
 import { startMockTikv, startPostgres } from './servers.fixture.js';
 
 const MAX_REGIONS = 6;
-const SHAKE_PERIOD_MS = 100;
+const REGION_CHURN_PERIOD_MS = 100;
 
 let stores = 0;
 
@@ -47,25 +47,25 @@ function suiteOn(title: string, base: string, prepare?: (t: TestContext, name: s
 }
 
 /** Splits, merges and moves the regions of a store until the test ends. */
-function shakeRegions(standIn: Awaited<ReturnType<typeof startMockTikv>>, t: TestContext, name: string): void {
+function churnRegions(standIn: Awaited<ReturnType<typeof startMockTikv>>, t: TestContext, name: string): void {
   const random = seededRandom(stores);
   const split = () => {
     const key = random.below(2) === 0 ? `0${random.below(6000)}` : String.fromCharCode(random.below(256));
     return `split ${Buffer.from(`rfs/${name}/r${key}`, 'latin1').toString('hex')}`;
   };
   let isOver = false;
-  const shake = async (): Promise<void> => {
+  const churn = async (): Promise<void> => {
     while (!isOver) {
       const { regions } = await standIn.tell(split());
       if (regions > MAX_REGIONS) await standIn.tell('merge');
       await standIn.tell('move');
-      await setTimeout(SHAKE_PERIOD_MS);
+      await setTimeout(REGION_CHURN_PERIOD_MS);
     }
   };
-  const shaking = shake();
+  const churning = churn();
   t.after(() => {
     isOver = true;
-    return shaking;
+    return churning;
   });
 }
 
@@ -78,5 +78,5 @@ if (given !== undefined) {
   after(standIn.stop);
   after(() => postgres.run('down'));
   suiteOn('PostgreSQL', postgres.url);
-  suiteOn('TiKV, while regions change', `tikv://${standIn.pd}/any`, (t, name) => shakeRegions(standIn, t, name));
+  suiteOn('TiKV, while regions change', `tikv://${standIn.pd}/any`, (t, name) => churnRegions(standIn, t, name));
 }

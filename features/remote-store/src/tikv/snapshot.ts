@@ -34,12 +34,12 @@ export class TikvSnapshot {
       (batch) => ({ context, version, keys: batch.map(({ key }) => key) }),
       async (response) => {
         const pairs = await this.pairsOf(response);
-        for (const { key, value } of pairs ?? []) found.set(textOf(key), value);
+        for (const { key, value } of pairs ?? []) found.set(keyToString(key), value);
         return pairs !== undefined;
       },
       this.deadline,
     );
-    return keys.map((key) => found.get(textOf(key)));
+    return keys.map((key) => found.get(keyToString(key)));
   }
 
   /** The first `limit` pairs of a range. With `reverse` they are the last ones, from the end down, and it needs an end. */
@@ -82,6 +82,6 @@ export class TikvSnapshot {
   }
 }
 
-function textOf(key: Uint8Array): string {
+function keyToString(key: Uint8Array): string {
   return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
 }

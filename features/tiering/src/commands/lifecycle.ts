@@ -94,8 +94,10 @@ async function show(admin: DfsAdminClient, word: string): Promise<AdminVerbOutpu
   const found = await new DfsLifecycleRules(calls).get(path);
   if (found === undefined) return { text: `${path} has no lifecycle rules\n`, json: null };
   const { serverDefaults } = await calls.call('getServerDefaults', {});
-  const fate = serverDefaults.trashInterval ? "go to that user's trash" : 'are deleted, because fs.trash.interval is 0';
-  const head = `The rules of ${path} act as ${found.owner}. Expired files ${fate}.\n`;
+  const consequence = serverDefaults.trashInterval
+    ? "go to that user's trash"
+    : 'are deleted, because fs.trash.interval is 0';
+  const head = `The rules of ${path} act as ${found.owner}. Expired files ${consequence}.\n`;
   return { text: head + found.rules.map(ruleLine).join(''), json: { path, ...found } };
 }
 

@@ -86,7 +86,7 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
       (bytes) => compressSync(Buffer.from(bytes)).length,
     );
     await walk(target, 'sampling', (file, advance) => estimate.add(file).then(() => advance(file.status.length)));
-    complain(target, estimate.stored.silent.values());
+    reportProblems(target, estimate.stored.silent.values());
     const usage = rounded(estimate.usage);
     const [compressionBytes, dedupBytes] = [Math.round(estimate.compressionBytes), estimate.dedupBytes];
     const text = `${usageText(usage)}Of the logical bytes,\n${line('  --compression lz4 would save about', compressionBytes, usage)}${line('  --dedup would save', dedupBytes, usage)}`;
@@ -99,7 +99,7 @@ const ACTIONS: Readonly<Record<string, (target: Target, given: StorageSettings) 
       const optimizer = new StorageOptimizer(target.connector, stop);
       await walk(target, 'indexing', (file, advance) => optimizer.index(file).then(() => advance(file.status.length)));
       await walk(target, 'optimizing', (file, advance) => optimizer.optimize(file, advance));
-      complain(target, optimizer.problems);
+      reportProblems(target, optimizer.problems);
       const { compressed, decompressed, shared, moved } = optimizer.counts;
       const text = `Replicas: ${compressed} compressed, ${decompressed} decompressed, ${shared} shared, ${moved} moved for that.\n`;
       return { json: { path: target.path, ...optimizer.counts, problems: target.problems }, text };
@@ -166,7 +166,7 @@ async function isSuperuser(connector: NamenodeConnector): Promise<boolean> {
   }
 }
 
-function complain(target: Target, problems: Iterable<string>): void {
+function reportProblems(target: Target, problems: Iterable<string>): void {
   const { terminal } = target;
   for (const problem of problems) {
     target.problems++;
@@ -187,7 +187,7 @@ async function walk(
     walkFiles(connector.namenodes, path),
     WIDTH,
     (file) => work(file, (bytes) => progress.advance(bytes)),
-    (file, reason) => complain(target, [`${file.path}: ${reason}`]),
+    (file, reason) => reportProblems(target, [`${file.path}: ${reason}`]),
   ).finally(() => progress.end());
 }
 
@@ -199,7 +199,7 @@ async function measure(target: Target): Promise<StorageUsage> {
     for (const block of file === undefined ? [] : await stored.describe(file)) addBlockStorageUsage(usage, block);
     advance(status.length);
   });
-  complain(target, stored.silent.values());
+  reportProblems(target, stored.silent.values());
   return rounded(usage);
 }
 

@@ -82,10 +82,10 @@ export class StorageOptimizer {
     this.stop.throwIfAborted();
     const settings = await this.settings.of(path);
     if (!settings.dedup && settings.compression === undefined) return advance(status.length);
-    let toldBytes = 0;
+    let reportedBytes = 0;
     const reached = (share: number): void => {
-      advance(Math.max(0, share * status.length - toldBytes));
-      toldBytes = Math.max(toldBytes, share * status.length);
+      advance(Math.max(0, share * status.length - reportedBytes));
+      reportedBytes = Math.max(reportedBytes, share * status.length);
     };
     for (let attempt = 0; ; attempt++) {
       const failed = await this.attempt(status.fileId, settings, reached);
@@ -163,7 +163,7 @@ export class StorageOptimizer {
         places[places.indexOf(replica.node)] = partner.node;
       } else if (partner.stored.fileId === replica.stored.fileId) continue;
       const { id } = partner.node;
-      const outcome = await this.ended(() =>
+      const outcome = await this.pollUntilDone(() =>
         this.connector.callDatanode(id, 'rfsShareReplica', { block, source: original.block }),
       );
       if (outcome === Outcome.UNSHAREABLE) {
@@ -204,7 +204,9 @@ export class StorageOptimizer {
       ({ stored }) => stored.codec !== codec && (codec === Codec.NONE || !stored.incompressible),
     );
     const recodeOne = async ({ node, block }: StoredReplica): Promise<void> => {
-      const outcome = await this.ended(() => this.connector.callDatanode(node.id, 'rfsSetCodec', { block, codec }));
+      const outcome = await this.pollUntilDone(() =>
+        this.connector.callDatanode(node.id, 'rfsSetCodec', { block, codec }),
+      );
       if (outcome === Outcome.DONE) this.counts[codec === Codec.NONE ? 'decompressed' : 'compressed']++;
     };
     for (const end of await Promise.allSettled(pending.map(recodeOne))) if (end.status === 'rejected') throw end.reason;
@@ -212,10 +214,10 @@ export class StorageOptimizer {
   }
 
   /** Repeats a request until the datanode has carried it out. */
-  private async ended(ask: () => Promise<RfsRewriteResponseProto>): Promise<Outcome> {
+  private async pollUntilDone(sendRequest: () => Promise<RfsRewriteResponseProto>): Promise<Outcome> {
     for (;;) {
       this.stop.throwIfAborted();
-      const { outcome } = await ask();
+      const { outcome } = await sendRequest();
       if (outcome !== Outcome.RUNNING) return outcome;
     }
   }

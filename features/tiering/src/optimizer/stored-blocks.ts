@@ -58,16 +58,16 @@ export class ReplicaStorageInspector {
       if (byNode.get(uuid)?.push(replica) === undefined) byNode.set(uuid, [replica]);
     }
     const found = new Map<Replica, StoredReplica>();
-    const ask = async (replicas: Replica[]): Promise<void> => {
+    const queryBatch = async (replicas: Replica[]): Promise<void> => {
       while (replicas.length > 0) {
         const some = replicas.splice(0, MAX_DESCRIBED);
-        for (const { index, ...stored } of await this.ask(some)) {
+        for (const { index, ...stored } of await this.queryReplicas(some)) {
           const replica = some[index];
           if (replica !== undefined) found.set(replica, { ...replica, stored });
         }
       }
     };
-    await Promise.all([...byNode.values()].map(ask));
+    await Promise.all([...byNode.values()].map(queryBatch));
     return positions.flatMap((position) => {
       const located = blocks[position] ?? [];
       const replicas = located.flatMap((replica) => found.get(replica) ?? []);
@@ -76,7 +76,7 @@ export class ReplicaStorageInspector {
     });
   }
 
-  private async ask(replicas: readonly Replica[]): Promise<RfsStoredReplicaProto[]> {
+  private async queryReplicas(replicas: readonly Replica[]): Promise<RfsStoredReplicaProto[]> {
     const { id } = (replicas[0] as Replica).node;
     if (this.silent.has(id.datanodeUuid)) return [];
     const blocks = replicas.map(({ block }) => block);

@@ -47,7 +47,7 @@ function setUp() {
   const exists = (src: string) => node.call('getFileInfo', { src }, ROOT).response?.fs !== undefined;
   /** Runs a pass over /d. `before` is called before each of its calls. */
   const pass = async (rules: LifecycleRule[], { retentionMs = HOUR_MS, before = (_method: string) => {} } = {}) => {
-    const told: string[] = [];
+    const actions: string[] = [];
     const service: ClientService = {
       stateId: node.service.stateId,
       call: (method, request, context, sink) => {
@@ -65,10 +65,10 @@ function setUp() {
       umask: 0o022,
       superuser: 'root',
     };
-    const tell = (what: string) => void told.push(what);
-    const job = { isWanted: () => true, skips: () => false, removed: tell, failed: tell };
+    const record = (what: string) => void actions.push(what);
+    const job = { isWanted: () => true, skips: () => false, removed: record, failed: record };
     await new ExpirationPass(deps, job, '/d', { owner: 'alice', rules }).run();
-    return told;
+    return actions;
   };
   mkdirs('/d', 0o777);
   return { group, node, mkdirs, open, write, exists, pass, age: () => group.clock.advance(HOUR_MS + 1) };
@@ -221,8 +221,8 @@ test("under access policies, another user's upload is aborted unless it is denie
     node.call('setXAttr', { src, xAttr, flag: 1 }, { user: 'bob' });
   }
   age();
-  const told = await pass([{ id: 'u', isEnabled: true, prefix: '', abortUploadsAfterMs: HOUR_MS }]);
-  assert.match(String(told), /Permission denied.*has subdirectories,upload$/);
+  const actions = await pass([{ id: 'u', isEnabled: true, prefix: '', abortUploadsAfterMs: HOUR_MS }]);
+  assert.match(String(actions), /Permission denied.*has subdirectories,upload$/);
   assert.deepEqual(uploads.map(exists), [true, true, false]);
 });
 

@@ -157,12 +157,12 @@ export class TieringService {
     if (tiered[kind] === undefined) return;
     const { clock } = this.deps;
     const key = `${kind} ${tiered.id}` as const;
-    const textOf = (marks: InodeWithTieringXAttr | undefined): string => JSON.stringify([marks?.path, marks?.[kind]]);
-    const rule = textOf(tiered);
+    const ruleKey = (marks: InodeWithTieringXAttr | undefined): string => JSON.stringify([marks?.path, marks?.[kind]]);
+    const rule = ruleKey(tiered);
     const last = this.passes.get(key);
     if (last?.rule === rule && clock.monotonicMs() < last.dueMs) return;
     this.run(kind, (job) =>
-      pass(job, () => !job.stop.aborted && textOf(this.current(tiered.id)) === rule).finally(() => {
+      pass(job, () => !job.stop.aborted && ruleKey(this.current(tiered.id)) === rule).finally(() => {
         if (!job.stop.aborted) this.passes.set(key, { rule, dueMs: clock.monotonicMs() + this.settings.intervalMs });
       }),
     );

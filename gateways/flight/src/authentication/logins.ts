@@ -28,12 +28,12 @@ export function createNamenodeBackedAuthenticator(
     const path = doAs === undefined ? '/auth/token' : `/auth/token?${new URLSearchParams({ doas: doAs })}`;
     let reason = '';
     for (let tried = 0, at = current; tried < namenodes.length; tried++, at = (at + 1) % namenodes.length) {
-      const answer = await ask(client.as({ user: '', bearer }), client.urlOf(namenodes[at] as Address, path));
-      if (typeof answer !== 'string') {
+      const reply = await requestToken(client.as({ user: '', bearer }), client.urlOf(namenodes[at] as Address, path));
+      if (typeof reply !== 'string') {
         current = at;
-        return answer;
+        return reply;
       }
-      reason = answer;
+      reason = reply;
     }
     throw new FlightRefusal(GrpcStatus.UNAVAILABLE, `No namenode can check the token: ${reason}`);
   };
@@ -58,7 +58,7 @@ export function createNamenodeBackedAuthenticator(
  * Requests a token from one namenode. Returns the error message if the request should be retried at another namenode.
  * Throws FlightRefusal if authentication or authorization fails.
  */
-async function ask(client: HttpClient, url: URL): Promise<TokenResponse | string> {
+async function requestToken(client: HttpClient, url: URL): Promise<TokenResponse | string> {
   let response: Response;
   let text: string;
   try {

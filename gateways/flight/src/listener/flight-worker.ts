@@ -35,8 +35,8 @@ function serve(start: WorkerStartMessage): void {
       });
       return {
         files: client,
-        openExport: async (wish) =>
-          (await openNamespaceExport({ authority, http: caller }, { ...wish, format: 'arrow' })).bytes,
+        openExport: async (query) =>
+          (await openNamespaceExport({ authority, http: caller }, { ...query, format: 'arrow' })).bytes,
         release: () => client.close(),
       };
     },

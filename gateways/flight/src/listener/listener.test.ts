@@ -23,6 +23,6 @@ const PROGRAM = `
 
 test('a daemon without free file descriptors refuses a Flight connection and goes on', () => {
   const script = 'ulimit -n 200; exec "$0" --input-type=module -e "$1"';
-  const told = execFileSync('sh', ['-c', script, process.execPath, PROGRAM], { encoding: 'utf8', timeout: 20_000 });
-  assert.equal(told, 'the Flight process cannot be reached\n');
+  const output = execFileSync('sh', ['-c', script, process.execPath, PROGRAM], { encoding: 'utf8', timeout: 20_000 });
+  assert.equal(output, 'the Flight process cannot be reached\n');
 });

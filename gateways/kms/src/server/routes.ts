@@ -55,7 +55,7 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
         const identity = identities.get(request) as Identity;
         const found = find(request.method, request.url, request.body);
         if (isFailure(found)) return sendHttpRefusal(reply, found);
-        const { operation, ...asked } = found;
+        const { operation, ...parameters } = found;
         const { user } = identity;
         const groups =
           identity.groups ??
@@ -67,7 +67,7 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
           tokens: deps.tokens,
           clock: deps.clock,
           shortName: deps.shortName,
-          ...asked,
+          ...parameters,
           acls: deps.acls(),
           caller: { user, groups },
           identity,
@@ -75,10 +75,10 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
         };
         try {
           checkPermission(call, operation.needs);
-          const answer = operation.run(call);
+          const response = operation.run(call);
           calls.of(operation.name).count++;
           deps.audit(auditLine('OK', call));
-          return reply.code(operation.status ?? 200).send(answer);
+          return reply.code(operation.status ?? 200).send(response);
         } catch (error) {
           const refusal = error instanceof FailureError ? error.failure : undefined;
           refusals.of(operation.name).count++;

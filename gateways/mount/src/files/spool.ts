@@ -100,9 +100,9 @@ export class Spool {
       await from.moveTo(handle).finally(() => handle.close());
       return `are kept in ${path}`;
     };
-    const fate = await (file && move(file).catch((error: Error) => `could not be kept: ${error.message}`));
+    const outcome = await (file && move(file).catch((error: Error) => `could not be kept: ${error.message}`));
     this.budgetBytes = 0;
-    return new UploadFailedError(`The written bytes ${fate ?? 'were too many to keep'}. ${count}`, { cause });
+    return new UploadFailedError(`The written bytes ${outcome ?? 'were too many to keep'}. ${count}`, { cause });
   }
 
   private async create(prefix: string): Promise<{ path: string; handle: FileHandle }> {

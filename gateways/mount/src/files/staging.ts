@@ -14,13 +14,13 @@ const STAGED_PATH = new RegExp(`/\\${MOUNT_STAGING_PREFIX}[\\da-f]{24}(-\\d+)*$`
  * dead mount.
  */
 const CLOSED_LIFETIME_MS = 3_600_000;
-/** The maximum number of times that a staged file is copied after an error in `CURED_BY_COPY`. */
+/** The maximum number of times that a staged file is copied after an error in `ERRORS_AVOIDED_BY_COPY`. */
 const MAX_COPIES = 3;
 /**
  * The errors that a new copy of the staged file resolves: a snapshot includes the staged file, or the target's
  * replication has changed, or the target was converted.
  */
-const CURED_BY_COPY = ['SnapshotException', 'HadoopIllegalArgumentException'];
+const ERRORS_AVOIDED_BY_COPY = ['SnapshotException', 'HadoopIllegalArgumentException'];
 
 /** Who stages a file, for which other file, and where. */
 export interface StagedFileOptions {
@@ -100,7 +100,7 @@ export class StagedFile {
       );
     } catch (error) {
       try {
-        if (!isRefusal(error, ...CURED_BY_COPY) || copies === MAX_COPIES) throw error;
+        if (!isRefusal(error, ...ERRORS_AVOIDED_BY_COPY) || copies === MAX_COPIES) throw error;
         await target.refresh(client);
         const copy = await StagedFile.create(this.staging, (await client.open(this.path)).stream(), this.lengthBytes);
         return await copy.publish(ifVersion, copies + 1);

@@ -97,17 +97,20 @@ function throwUnlessObsolete(error: unknown): void {
 function fusermount(args: readonly string[], env: Environment, socket?: number): Promise<void> {
   return new Promise((resolve, reject) => {
     const child = spawn('fusermount3', args, { env, stdio: ['ignore', 'ignore', 'pipe', socket ?? 'ignore'] });
-    let said = '';
+    let stderrText = '';
     child.stderr?.on('data', (piece) => {
-      said += piece;
+      stderrText += piece;
     });
     child.on('error', (error) => reject(new StartRefused(`${error.message}. Install the package fuse3`)));
-    child.on('close', (code) => (code === 0 ? resolve() : reject(new StartRefused(withRemedy(said.trim(), args)))));
+    child.on('close', (code) =>
+      code === 0 ? resolve() : reject(new StartRefused(withRemedy(stderrText.trim(), args))),
+    );
   });
 }
 
-function withRemedy(said: string, args: readonly string[]): string {
-  if (said.includes('not connected')) return `${said}. An earlier mount was killed: run fusermount3 -u ${args.at(-1)}`;
-  if (!/\/dev\/fuse|device not found/.test(said)) return said;
-  return `${said}. This user must be able to open /dev/fuse. A container needs --device /dev/fuse --cap-add SYS_ADMIN`;
+function withRemedy(stderrText: string, args: readonly string[]): string {
+  if (stderrText.includes('not connected'))
+    return `${stderrText}. An earlier mount was killed: run fusermount3 -u ${args.at(-1)}`;
+  if (!/\/dev\/fuse|device not found/.test(stderrText)) return stderrText;
+  return `${stderrText}. This user must be able to open /dev/fuse. A container needs --device /dev/fuse --cap-add SYS_ADMIN`;
 }

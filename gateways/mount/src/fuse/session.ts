@@ -47,7 +47,7 @@ export class FuseSession implements KernelCache {
   async serve(files: FuseFileSystem, errnoOf: ErrorMapper): Promise<void> {
     const running = new Set<Promise<unknown>>();
     for (let request = await this.device.next(); request !== undefined; request = await this.device.next()) {
-      const call: Promise<unknown> = this.answer(request, files, errnoOf).then(() => running.delete(call));
+      const call: Promise<unknown> = this.respond(request, files, errnoOf).then(() => running.delete(call));
       running.add(call);
     }
     await Promise.all(running);
@@ -65,7 +65,7 @@ export class FuseSession implements KernelCache {
     return this.invalidations.run(() => this.device.sendInBackground(notification));
   }
 
-  private async answer(request: Buffer, files: FuseFileSystem, errnoOf: ErrorMapper): Promise<void> {
+  private async respond(request: Buffer, files: FuseFileSystem, errnoOf: ErrorMapper): Promise<void> {
     const reply = (error: number, pieces: readonly Uint8Array[]) => this.device.send(message(-error, request, pieces));
     const opcode = request.readUInt32LE(4);
     const body = request.subarray(REQUEST_HEADER_BYTES);

@@ -4,7 +4,7 @@ import { UploadFailedError } from '../files/index.js';
 import { ErrnoError } from '../fuse/index.js';
 
 /** Routine errors that programs cause all the time. The errno needs no further explanation. */
-const EVERYDAY: readonly Errno[] = ['ENOENT', 'EEXIST', 'ENODATA', 'ENOTEMPTY', 'ESTALE'];
+const EXPECTED_ERRNOS: readonly Errno[] = ['ENOENT', 'EEXIST', 'ENODATA', 'ENOTEMPTY', 'ESTALE'];
 
 /** The error for a program. Undefined when `error` is not a refusal, but a bug. */
 export function errnoOf(error: unknown): ErrnoError | undefined {
@@ -16,7 +16,7 @@ export function errnoOf(error: unknown): ErrnoError | undefined {
   }
   if (!(error instanceof FailureError)) return undefined;
   const errno = errnoOfFailure(error.failure);
-  return new ErrnoError(errno, EVERYDAY.includes(errno) ? '' : error.message);
+  return new ErrnoError(errno, EXPECTED_ERRNOS.includes(errno) ? '' : error.message);
 }
 
 /** For `catch`: throws the error `to` in place of `from`, and any other error as it is. */

@@ -29,7 +29,7 @@ export interface AccessKeyCacheDeps {
 
 interface Known {
   readonly secret: RfsS3SecretProto;
-  readonly askedMs: number;
+  readonly requestedMs: number;
 }
 
 /** A cache of the S3 access keys that the namenodes store. The main thread looks keys up for all workers. */
@@ -51,7 +51,8 @@ export class AccessKeyCache {
   /** Undefined when the key is unknown, revoked or expired. Throws FailureError when the namenodes are unavailable. */
   async confirm(accessKeyId: string): Promise<ValidatedAccessKey | undefined> {
     if (!ACCESS_KEY_ID.test(accessKeyId)) return undefined;
-    const validMs = ({ askedMs }: Known): number => askedMs + ACCESS_KEY_CACHE_TTL_MS - this.deps.clock.monotonicMs();
+    const validMs = ({ requestedMs }: Known): number =>
+      requestedMs + ACCESS_KEY_CACHE_TTL_MS - this.deps.clock.monotonicMs();
     let known = this.known.get(accessKeyId);
     if (known === undefined || validMs(known) <= 0) known = await this.sharedLookup(accessKeyId);
     return known && { secret: known.secret, validMs: validMs(known) };
@@ -70,18 +71,18 @@ export class AccessKeyCache {
   }
 
   private async lookUp(accessKeyId: string): Promise<Known | undefined> {
-    const askedMs = this.deps.clock.monotonicMs();
+    const requestedMs = this.deps.clock.monotonicMs();
     const secret = await this.deps.secretOf(accessKeyId);
     // A new cluster secret changes the secret of a key.
     if (this.known.get(accessKeyId)?.secret.secretKey !== secret?.secretKey) this.forget(accessKeyId);
     if (secret === undefined) return undefined;
     this.known.delete(accessKeyId);
-    this.known.set(accessKeyId, { secret, askedMs });
+    this.known.set(accessKeyId, { secret, requestedMs });
     for (const [other, known] of this.known) {
-      if (askedMs - known.askedMs < ACCESS_KEY_IDLE_TIMEOUT_MS) break;
+      if (requestedMs - known.requestedMs < ACCESS_KEY_IDLE_TIMEOUT_MS) break;
       this.forget(other);
     }
-    return { secret, askedMs };
+    return { secret, requestedMs };
   }
 
   private forget(accessKeyId: string): void {

@@ -16,12 +16,12 @@ const [ALICE, BOB] = [idOf(1), idOf(2)];
 function setUp() {
   const clock = new VirtualClock();
   const users = new Map(Object.entries({ [ALICE]: 'alice', [BOB]: 'bob' }));
-  const asked: string[] = [];
+  const lookups: string[] = [];
   const closed: string[] = [];
   const keys = new AccessKeyCache({
     clock,
     secretOf: async (accessKeyId) => {
-      asked.push(accessKeyId);
+      lookups.push(accessKeyId);
       const user = users.get(accessKeyId);
       return user === undefined ? undefined : { user, secretKey: `secret of ${user}` };
     },
@@ -36,29 +36,29 @@ function setUp() {
       clientOf: ({ user }) => ({ close: () => void closed.push(user) }) as DfsClient,
     });
   const [accounts, other] = [ofWorker(), ofWorker()];
-  return { clock, users, asked, closed, keys, accounts, other };
+  return { clock, users, lookups, closed, keys, accounts, other };
 }
 
 test('requests share an access key lookup and a client, and a revoked key stops working after a second', async () => {
-  const { clock, users, asked, closed, accounts } = setUp();
+  const { clock, users, lookups, closed, accounts } = setUp();
   const [first, second] = await Promise.all([accounts.find(ALICE), accounts.find(ALICE)]);
   assert.equal(first?.user, 'alice');
   assert.equal(second, first);
   clock.advance(ACCESS_KEY_CACHE_TTL_MS);
   assert.equal(await accounts.find(ALICE), first);
   assert.equal(await accounts.find(ALICE), first);
-  assert.deepEqual([asked.length, closed], [2, []]);
+  assert.deepEqual([lookups.length, closed], [2, []]);
   users.delete(ALICE);
   clock.advance(ACCESS_KEY_CACHE_TTL_MS);
   assert.deepEqual([await accounts.find(ALICE), closed], [undefined, ['alice']]);
 });
 
 test('workers share an access key lookup, and a revoked key stops working in all of them within the same second', async () => {
-  const { clock, users, asked, closed, accounts, other } = setUp();
+  const { clock, users, lookups, closed, accounts, other } = setUp();
   await accounts.find(ALICE);
   users.delete(ALICE);
   clock.advance(ACCESS_KEY_CACHE_TTL_MS - 1);
-  assert.deepEqual([(await other.find(ALICE))?.user, asked.length], ['alice', 1]);
+  assert.deepEqual([(await other.find(ALICE))?.user, lookups.length], ['alice', 1]);
   clock.advance(1);
   assert.deepEqual([await other.find(ALICE), closed], [undefined, ['alice', 'alice']]);
 });

@@ -23,9 +23,9 @@ export class ClusterAccountResolver implements AccountResolver {
   /** Throws FailureError when the namenodes are unavailable. */
   async find(accessKeyId: string): Promise<Account | undefined> {
     const { clock, confirm, clientOf } = this.deps;
-    const askedMs = clock.monotonicMs();
+    const requestedMs = clock.monotonicMs();
     const known = this.known.get(accessKeyId);
-    if (known !== undefined && askedMs < known.untilMs) return known.account;
+    if (known !== undefined && requestedMs < known.untilMs) return known.account;
     const confirmed = await confirm(accessKeyId);
     // Compares secrets again, because a `forget` notification can overtake the response that it invalidates.
     if (this.known.get(accessKeyId)?.account.secretKey !== confirmed?.secret.secretKey) this.forget(accessKeyId);
@@ -33,7 +33,7 @@ export class ClusterAccountResolver implements AccountResolver {
     const { secret, validMs } = confirmed;
     const { user, secretKey } = secret;
     const account = this.known.get(accessKeyId)?.account ?? { user, secretKey, client: clientOf(secret) };
-    this.known.set(accessKeyId, { account, untilMs: askedMs + validMs });
+    this.known.set(accessKeyId, { account, untilMs: requestedMs + validMs });
     return account;
   }
 

@@ -355,8 +355,9 @@ describe('hostile requests', () => {
       ['EntityTooLarge', { headers: { 'content-length': `${2 ** 40}` } }],
       ['NotImplemented', { headers: { 'x-amz-server-side-encryption': 'AES256' } }],
     ];
-    for (const [code, asking] of cases) assert.equal(await s3.outcome('PUT', '/hostile/a/b', asking), code);
-    const remove = (asking: TestRequestOptions) => s3.outcome('POST', '/hostile', { query: { delete: '' }, ...asking });
+    for (const [code, options] of cases) assert.equal(await s3.outcome('PUT', '/hostile/a/b', options), code);
+    const remove = (options: TestRequestOptions) =>
+      s3.outcome('POST', '/hostile', { query: { delete: '' }, ...options });
     assert.equal(await remove({ headers: { 'content-length': `${1 << 30}` } }), 'MaxMessageLengthExceeded');
     assert.equal(await remove({ body: '<!DOCTYPE a [<!ENTITY a "a">]><Delete>&a;</Delete>' }), 'MalformedXML');
     assert.equal(

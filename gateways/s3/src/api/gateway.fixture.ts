@@ -117,10 +117,10 @@ export class TestGateway {
   async begin(
     method: string,
     path: string,
-    asking: TestRequestOptions = {},
+    options: TestRequestOptions = {},
   ): Promise<[ClientRequest, Promise<TestS3Response>]> {
     const { port } = this.server.address() as AddressInfo;
-    const { user = ADMIN, secret = 'secret', query = {}, body = '', expiresIn } = asking;
+    const { user = ADMIN, secret = 'secret', query = {}, body = '', expiresIn } = options;
     const credentials = { accessKeyId: user, secretAccessKey: secret };
     const signer = new SignatureV4({ credentials, region: 'eu', service: 's3', sha256: Sha256, uriEscapePath: false });
     const hash = expiresIn === undefined ? createHash('sha256').update(body).digest('hex') : 'UNSIGNED-PAYLOAD';
@@ -129,10 +129,10 @@ export class TestGateway {
       host: `127.0.0.1:${port}`,
       'content-length': length,
       'x-amz-content-sha256': hash,
-      ...asking.headers,
+      ...options.headers,
     };
     const plain = { method, protocol: 'http:', hostname: '127.0.0.1', path: uriEncodePath(path), query, headers };
-    const signingDate = new Date(asking.signedMs ?? Date.now() + this.aheadMs);
+    const signingDate = new Date(options.signedMs ?? Date.now() + this.aheadMs);
     const signed = await (expiresIn === undefined
       ? signer.sign(plain, { signingDate })
       : signer.presign(plain, { signingDate, expiresIn }));
@@ -140,14 +140,14 @@ export class TestGateway {
     const target = { host: '127.0.0.1', port, agent: false, method, path: `${plain.path}?${search.join('&')}` };
     const sending = request({
       ...target,
-      headers: { connection: 'keep-alive', ...signed.headers, ...asking.unsigned },
+      headers: { connection: 'keep-alive', ...signed.headers, ...options.unsigned },
     });
     return [sending, once(sending, 'response').then(([response]) => answerOf(response))];
   }
 
-  async ask(method: string, path: string, asking: TestRequestOptions = {}): Promise<TestS3Response> {
-    const [sending, answer] = await this.begin(method, path, asking);
-    sending.end(asking.body);
+  async ask(method: string, path: string, options: TestRequestOptions = {}): Promise<TestS3Response> {
+    const [sending, answer] = await this.begin(method, path, options);
+    sending.end(options.body);
     return answer;
   }
 
@@ -167,11 +167,11 @@ export class TestGateway {
   async upload(
     path: string,
     parts: readonly (string | Buffer)[],
-    asking: TestRequestOptions = {},
+    options: TestRequestOptions = {},
     other: TestGateway = this,
   ): Promise<TestRequestOptions> {
-    const uploadId = (await this.ok('POST', path, { ...asking, query: { uploads: '' } })).all('UploadId')[0]!;
-    const { headers: _ofObject, ...user } = asking;
+    const uploadId = (await this.ok('POST', path, { ...options, query: { uploads: '' } })).all('UploadId')[0]!;
+    const { headers: _ofObject, ...user } = options;
     let list = '';
     for (const [index, body] of parts.entries()) {
       const { headers } = await other.ok('PUT', path, {
@@ -191,13 +191,13 @@ export class TestGateway {
     await stream.close();
   }
 
-  async outcome(method: string, path: string, asking: TestRequestOptions = {}): Promise<string | number> {
-    return (await this.ask(method, path, asking)).outcome;
+  async outcome(method: string, path: string, options: TestRequestOptions = {}): Promise<string | number> {
+    return (await this.ask(method, path, options)).outcome;
   }
 
   /** A request that must succeed. */
-  async ok(method: string, path: string, asking: TestRequestOptions = {}): Promise<TestS3Response> {
-    const answer = await this.ask(method, path, asking);
+  async ok(method: string, path: string, options: TestRequestOptions = {}): Promise<TestS3Response> {
+    const answer = await this.ask(method, path, options);
     assert.ok(Number(answer.outcome) < 300, `${method} ${path}: ${answer.status} ${answer.body}`);
     return answer;
   }

@@ -83,11 +83,11 @@ function copyHeaders(source: string): Record<string, string> {
 function writing(
   { label, etag, condition }: Draft,
   method: string,
-  asking: TestRequestOptions,
+  options: TestRequestOptions,
   object: State,
 ): Request {
   const headers = {
-    ...asking.headers,
+    ...options.headers,
     ...(method === 'PUT' && { [LABEL]: label }),
     ...(condition !== 'none' && { [condition]: condition === 'if-match' ? etag : '*' }),
   };
@@ -96,7 +96,7 @@ function writing(
     const holds = condition === 'none' || (condition === 'if-match' ? state?.etag === etag : state === null);
     return holds ? [200, object] : ['PreconditionFailed', state];
   };
-  return { method, asking: { ...asking, headers }, model };
+  return { method, asking: { ...options, headers }, model };
 }
 
 function outcomeOf({ method }: Request, { outcome, body, headers }: TestS3Response): string | number {

@@ -97,15 +97,15 @@ after(async () => {
  * What a request with this field is answered with, and whether the probe is in the response or in the object that it
  * makes.
  */
-async function effectOf(name: string, [method, pattern, asking = {}]: Example, field?: string): Promise<string> {
+async function effectOf(name: string, [method, pattern, options = {}]: Example, field?: string): Promise<string> {
   const path = pattern.replace('KEY', `key${count++}`);
-  const [query, headers] = [{ ...asking.query }, { ...asking.headers }];
+  const [query, headers] = [{ ...options.query }, { ...options.headers }];
   if (pattern === '/fields/KEY') await s3.ok('PUT', path, { body: headers.range ? 'ab' : '' });
   if (query.uploadId) Object.assign(query, (await s3.upload(path, [''])).query);
   const value = OTHER_VALUES.find(([end]) => field?.endsWith(end))?.[1] ?? PROBE;
   if (field?.startsWith('?')) query[field.slice(1)] = value;
   else if (field !== undefined) headers[field.replace(/-$/, '-name')] = value;
-  const answer = await s3.ask(method, path, { ...asking, query, headers });
+  const answer = await s3.ask(method, path, { ...options, query, headers });
   const seen: TestS3Response[] = [answer];
   if (answer.status === 200 && name === 'CreateMultipartUpload') {
     const uploadId = answer.all('UploadId')[0]!;

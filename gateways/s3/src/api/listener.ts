@@ -92,7 +92,7 @@ class Listener {
     try {
       if (running.count(1) > MAX_REQUESTS)
         throw new S3Error('SlowDown', 'The gateway has too many concurrent requests.');
-      await exchange.send(await this.answer(served));
+      await exchange.send(await this.respond(served));
     } catch (error) {
       const { status, code, message } = toS3Error(error);
       // Omits the query string, which may contain a signature.
@@ -110,7 +110,7 @@ class Listener {
     this.bytes.of('sent').count += exchange.sentBytes;
   }
 
-  private async answer(served: Served): Promise<Reply> {
+  private async respond(served: Served): Promise<Reply> {
     const { options } = this;
     const { exchange } = served;
     const request = parseRequest(served.incoming, options.domains);

@@ -232,8 +232,8 @@ test('the parts of a finished object can be listed and read', async () => {
 describe('an encryption zone', () => {
   // The KMS refuses superusers.
   const user = 'ann';
-  const asAnn = (method: string, path: string, asking: TestRequestOptions = {}) =>
-    s3.ok(method, path, { user, ...asking });
+  const asAnn = (method: string, path: string, options: TestRequestOptions = {}) =>
+    s3.ok(method, path, { user, ...options });
 
   before(async () => {
     await s3.ok('PUT', '/opened-vault');
@@ -320,12 +320,12 @@ describe('canned ACLs', () => {
         string,
         string,
       ];
-      const asking = as('alice', acl);
-      await s3.ok('PUT', paths[0], asking);
+      const options = as('alice', acl);
+      await s3.ok('PUT', paths[0], options);
       await s3.ok('PUT', paths[3], as('alice', 'public-read'));
-      await s3.ok('PUT', paths[1], { ...asking, headers: { ...asking.headers, 'x-amz-copy-source': paths[3] } });
-      await s3.ok('POST', paths[2], await s3.upload(paths[2], [''], asking));
-      await s3.ok('PUT', paths[3], { ...asking, query: { acl: '' } });
+      await s3.ok('PUT', paths[1], { ...options, headers: { ...options.headers, 'x-amz-copy-source': paths[3] } });
+      await s3.ok('POST', paths[2], await s3.upload(paths[2], [''], options));
+      await s3.ok('PUT', paths[3], { ...options, query: { acl: '' } });
       for (const path of paths) {
         const found: string[] = [];
         for (const user of ['alice', ...READERS['authenticated-read']])

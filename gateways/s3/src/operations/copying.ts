@@ -50,11 +50,11 @@ export async function copyObject(call: S3RequestContext): Promise<Reply> {
     replaces(request, 'x-amz-metadata-directive'),
     replaces(request, 'x-amz-tagging-directive'),
   ];
-  const [given, asked] = [parseObjectMetadata(call), declaredChecksum(request)?.algorithm];
+  const [given, requestedAlgorithm] = [parseObjectMetadata(call), declaredChecksum(request)?.algorithm];
   const digest = await withSource(call, async (source) => {
     const { key, lengthBytes, checksum: old, entry } = source.object;
     const isToItself = source.bucket.pathOf(key) === bucket.pathOf(request.key);
-    if (isToItself && !newHeaders && !newTags && asked === undefined) {
+    if (isToItself && !newHeaders && !newTags && requestedAlgorithm === undefined) {
       throw new S3Error('InvalidRequest', 'A copy of an object to itself must replace its metadata.');
     }
     // A file that is being written grows without a new version, so a copy onto itself would drop the new bytes.
@@ -65,7 +65,7 @@ export async function copyObject(call: S3RequestContext): Promise<Reply> {
       headers: (newHeaders ? given : stored).headers,
       tags: (newTags ? given : stored).tags,
     };
-    const content = await copyOf(call, source, { offset: 0, lengthBytes }, asked ?? old?.algorithm);
+    const content = await copyOf(call, source, { offset: 0, lengthBytes }, requestedAlgorithm ?? old?.algorithm);
     const conditions = {
       ...parseWritePreconditions(request),
       basedOn: isToItself ? attributesVersionOf(entry) : undefined,

@@ -58,12 +58,15 @@ export async function handleCorsPreflight({ headers }: S3Request, bucket: Bucket
   if (!origin || !METHODS.includes(method)) {
     throw new S3Error('BadRequest', 'A preflight needs Origin and a valid Access-Control-Request-Method.');
   }
-  const asked = (headers.get('access-control-request-headers') ?? '').toLowerCase().split(/[, ]+/).filter(Boolean);
+  const requestedHeaders = (headers.get('access-control-request-headers') ?? '')
+    .toLowerCase()
+    .split(/[, ]+/)
+    .filter(Boolean);
   const rules = await rulesOf(bucket).catch((error) => {
     if (isRefusal(error, 'AccessControlException')) return [ANY];
     throw error;
   });
-  const allowed = allow(rules, origin, method, asked);
+  const allowed = allow(rules, origin, method, requestedHeaders);
   if (allowed === undefined) throw new S3Error('AccessForbidden', 'CORSResponse: This CORS request is not allowed.');
   return { headers: allowed };
 }
@@ -89,13 +92,13 @@ function allow(
   rules: readonly CorsRule[],
   origin: string,
   method: string,
-  asked: readonly string[],
+  requestedHeaders: readonly string[],
 ): Headers | undefined {
   const rule = rules.find(
     ({ origins, methods, headers }) =>
       methods.includes(method) &&
       origins.some((pattern) => matches(pattern, origin)) &&
-      asked.every((name) => headers.some((pattern) => matches(pattern.toLowerCase(), name))),
+      requestedHeaders.every((name) => headers.some((pattern) => matches(pattern.toLowerCase(), name))),
   );
   if (rule === undefined) return undefined;
   const isPublic = rule.origins.includes('*');
@@ -103,7 +106,7 @@ function allow(
     'access-control-allow-origin': isPublic ? '*' : origin,
     'access-control-allow-credentials': isPublic ? '' : 'true',
     'access-control-allow-methods': rule.methods.join(', '),
-    'access-control-allow-headers': asked.join(', '),
+    'access-control-allow-headers': requestedHeaders.join(', '),
     'access-control-expose-headers': rule.exposed.join(', '),
     'access-control-max-age': rule.maxAgeSeconds ?? '',
     vary: VARY,

@@ -154,14 +154,17 @@ export async function listParts(call: S3RequestContext): Promise<Reply> {
 /** S3 user guide, "Checking object integrity": only CRCs can cover the full object, and CRC64NVME always does. */
 function checksumTypeFor(
   algorithm: ChecksumAlgorithm | undefined,
-  asked: string | undefined,
+  requested: string | undefined,
 ): ChecksumType | undefined {
   const allowed: ChecksumType[] = [];
   if (algorithm !== undefined && algorithm !== 'CRC64NVME') allowed.push('COMPOSITE');
   if (algorithm !== undefined && CHECKSUM_ALGORITHMS[algorithm].polynomial !== undefined) allowed.push('FULL_OBJECT');
-  const type = allowed.find((one) => one === (asked ?? one));
-  if (type !== undefined || asked === undefined) return type;
-  throw new S3Error('InvalidRequest', `The checksum type ${asked} cannot be used with ${algorithm ?? 'no algorithm'}.`);
+  const type = allowed.find((one) => one === (requested ?? one));
+  if (type !== undefined || requested === undefined) return type;
+  throw new S3Error(
+    'InvalidRequest',
+    `The checksum type ${requested} cannot be used with ${algorithm ?? 'no algorithm'}.`,
+  );
 }
 
 function partsIn(document: XmlElement): CompleteUploadRequest['parts'] {

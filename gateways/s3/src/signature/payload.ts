@@ -31,12 +31,17 @@ export function declaredChecksum({ headers }: S3Request): DeclaredChecksum | und
   const names = [...headers.keys()].filter((name) => name.startsWith(CHECKSUM) && !CHECKSUM_SETTINGS.includes(name));
   const trailer = headers.get('x-amz-trailer')?.toLowerCase();
   if (trailer !== undefined) names.push(trailer);
-  const asked = headers.get('x-amz-sdk-checksum-algorithm') ?? headers.get('x-amz-checksum-algorithm');
+  const requestedAlgorithm = headers.get('x-amz-sdk-checksum-algorithm') ?? headers.get('x-amz-checksum-algorithm');
   const [name] = names;
   if (name === undefined)
-    return asked === undefined ? undefined : { algorithm: parseChecksumAlgorithm(asked), value: undefined };
+    return requestedAlgorithm === undefined
+      ? undefined
+      : { algorithm: parseChecksumAlgorithm(requestedAlgorithm), value: undefined };
   const algorithm = parseChecksumAlgorithm(name.slice(CHECKSUM.length));
-  if (names.length > 1 || (asked !== undefined && parseChecksumAlgorithm(asked) !== algorithm)) {
+  if (
+    names.length > 1 ||
+    (requestedAlgorithm !== undefined && parseChecksumAlgorithm(requestedAlgorithm) !== algorithm)
+  ) {
     throw new S3Error('InvalidRequest', 'A request may have a checksum of only one algorithm.');
   }
   return { algorithm, value: headers.get(name) };

@@ -81,9 +81,9 @@ async function pruneOne(
     const entry = await client.entries.get(path, ['s3.implicit', 's3.object'], client.settings.umask);
     if (entry === undefined) return true;
     if (!isDirectory(entry) || entry.childCount > 0 || decodeS3XAttr(entry, 's3.object') || !isWanted(entry)) break;
-    const mustStay = entry.hasOwnSettings || [...env.buckets.values()].includes(path);
+    const mustKeep = entry.hasOwnSettings || [...env.buckets.values()].includes(path);
     try {
-      if (!mustStay && (await succeedsUnlessRefused(client.entries.delete(path, attributesVersionOf(entry)), ...KEPT)))
+      if (!mustKeep && (await succeedsUnlessRefused(client.entries.delete(path, attributesVersionOf(entry)), ...KEPT)))
         return true;
     } catch (error) {
       // A concurrent Put may have made the directory an object.

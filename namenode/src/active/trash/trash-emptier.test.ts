@@ -141,7 +141,7 @@ test('a second checkpoint in the same second gets a number, and other entries st
 });
 
 test('without a trash nothing happens, and a checkpoint interval that is too long is shortened', async () => {
-  for (const [settings, isPutAside] of [
+  for (const [settings, isCheckpointed] of [
     [{ retentionMs: 0 }, false],
     [{ retentionMs: MINUTE_MS, checkpointMs: 5 * MINUTE_MS }, true],
     [{ retentionMs: MINUTE_MS, checkpointMs: 0 }, true],
@@ -149,7 +149,7 @@ test('without a trash nothing happens, and a checkpoint interval that is too lon
     const { group } = setUp(settings);
     make(group.node(1), '/user/ann/.Trash/Current/f');
     await minute(group);
-    assert.equal(!names(group.node(1), '/user/ann/.Trash').includes('Current'), isPutAside);
+    assert.equal(!names(group.node(1), '/user/ann/.Trash').includes('Current'), isCheckpointed);
   }
 });
 

@@ -24,7 +24,7 @@ const TRANSIENT: ReadonlySet<string> = new Set(['SafeModeException', 'RetriableE
  */
 export class TrashProvisioner {
   private readonly deps: TrashProvisionerDeps;
-  private leads = false;
+  private isLeader = false;
   private unwatch: (() => void) | null = null;
   private readonly attempts: PeriodicTask;
 
@@ -47,8 +47,8 @@ export class TrashProvisioner {
 
   private checkRole(): void {
     const { leading } = this.deps.group;
-    if (leading === this.leads) return;
-    this.leads = leading;
+    if (leading === this.isLeader) return;
+    this.isLeader = leading;
     if (leading) this.attempts.runNow();
     else this.attempts.stop();
   }

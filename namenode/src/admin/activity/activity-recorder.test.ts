@@ -128,8 +128,8 @@ test('a sample is taken every two seconds, with rates of calls', () => {
   const clock = new VirtualClock();
   const stats = { usedBytes: 5, capacityBytes: 9, lowRedundancyBlocks: 7, missingBlocks: 0 } as ClusterStats;
   const activity = new ActivityRecorder({ clock, stats: () => stats, fileCount: () => 3, leading: () => false });
-  const heard: MetricsSample[] = [];
-  activity.watch((_atMs, sample) => heard.push(sample));
+  const samples: MetricsSample[] = [];
+  activity.watch((_atMs, sample) => samples.push(sample));
   for (let i = 0; i < 10; i++) activity.calls.record('create', {}, by('alice'));
   activity.latencies.record(1);
   for (let i = 0; i < 2; i++) {
@@ -137,14 +137,14 @@ test('a sample is taken every two seconds, with rates of calls', () => {
     activity.sample();
   }
   assert.deepEqual(
-    heard.map(({ operations, usedBytes, files }) => [operations, usedBytes, files]),
+    samples.map(({ operations, usedBytes, files }) => [operations, usedBytes, files]),
     [
       [5, 5, 3],
       [0, 5, 3],
     ],
   );
   // A follower does not know which blocks have too few replicas.
-  assert.ok(heard.every(({ underReplicated }) => Number.isNaN(underReplicated)));
+  assert.ok(samples.every(({ underReplicated }) => Number.isNaN(underReplicated)));
 });
 
 test('activity sampling does not synchronize with the periodic calls of a client', () => {

@@ -282,19 +282,19 @@ function checkStaleReplicas(
 ): string {
   const isSilent = ({ storage }: (typeof replicas)[number]) =>
     storage.datanode.isStale(rule.nowMs, rule.staleIntervalMs);
-  const doubtful = replicas.filter((one) => one.good && (isSilent(one) || one.storage.isUnverified));
-  if (doubtful.length === 0 || total < minimum) return '';
-  if (distinctGoodReplicas(replicas.filter((one) => !doubtful.includes(one))).length >= minimum) return '';
+  const suspect = replicas.filter((one) => one.good && (isSilent(one) || one.storage.isUnverified));
+  if (suspect.length === 0 || total < minimum) return '';
+  if (distinctGoodReplicas(replicas.filter((one) => !suspect.includes(one))).length >= minimum) return '';
   const causes = [
-    ...(doubtful.some(isSilent) ? ['do not respond'] : []),
-    ...(doubtful.every(isSilent) ? [] : ['are still verifying their replicas after a restart']),
+    ...(suspect.some(isSilent) ? ['do not respond'] : []),
+    ...(suspect.every(isSilent) ? [] : ['are still verifying their replicas after a restart']),
   ];
   const which = isStriped(redundancy) ? 'Too many of its internal blocks' : 'All its replicas';
   tally.onlyStale++;
   problems.onlyStale++;
   return (
     `${options.files ? '' : `\n${path}: `} STALE ${formatBlockName({ poolId }, fileBlock)}. ${which} are on datanodes that ` +
-    `${causes.join(' or ')}: ${doubtful.map(({ storage }) => storage.datanode.name).join(', ')}\n`
+    `${causes.join(' or ')}: ${suspect.map(({ storage }) => storage.datanode.name).join(', ')}\n`
   );
 }
 

@@ -287,12 +287,12 @@ test('-move copies what is left of files with lost blocks, before -delete remove
   const lost = new FsckHarness([]);
   assert.match(lost.request('path=/&move=1'), /is CORRUPT$/);
   assert.deepEqual(lost.removed, []);
-  const spoiled = new FsckHarness([0]);
-  spoiled.reportCorruptReplicas(0);
-  assert.match(spoiled.request('path=/&move=1&delete=1'), /is CORRUPT$/);
-  assert.deepEqual(spoiled.removed, ['/d/a']);
+  const damaged = new FsckHarness([0]);
+  damaged.reportCorruptReplicas(0);
+  assert.match(damaged.request('path=/&move=1&delete=1'), /is CORRUPT$/);
+  assert.deepEqual(damaged.removed, ['/d/a']);
   assert.deepEqual(
-    spoiled.rescued.map(({ path, copies }) => [path, copies]),
+    damaged.rescued.map(({ path, copies }) => [path, copies]),
     [['/d/a', true]],
   );
 });
@@ -314,9 +314,9 @@ test('a dry run reports the copies and deletions, and makes none', () => {
 });
 
 test('fsck explains what happened to each unhealthy block, when, and what to do next', () => {
-  const spoiled = new FsckHarness([0]);
-  spoiled.reportCorruptReplicas(0);
-  const corrupt = spoiled.request('path=/d/a&explain=1');
+  const damaged = new FsckHarness([0]);
+  damaged.reportCorruptReplicas(0);
+  const corrupt = damaged.request('path=/d/a&explain=1');
   assert.match(
     corrupt,
     /CORRUPT 1 blocks of total size 60 B\.\n {4}blk_1073741825 - what happened: every replica is corrupt: 10\.0\.0\.0:9866 \(CORRUPTION_REPORTED\)\. The replica on 10\.0\.0\.0:9866 was reported corrupt at \d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ\.\n {4}blk_1073741825 - what to do: No replica is deleted automatically/,

@@ -43,20 +43,20 @@ export class ClientLocator {
     const avoidsSilent = access === 'read' ? config.avoidStaleForRead : topology.writesAvoidSilent(config);
     const isAvoided = (each: Datanode): boolean => each.isShuttingDown || (avoidsSilent && each.isSilent);
     const nearest = (isLastResort: boolean): Datanode | undefined => {
-      const suits = (each: Datanode) => each.inService && isAvoided(each) === isLastResort && accepts(each);
+      const isEligible = (each: Datanode) => each.inService && isAvoided(each) === isLastResort && accepts(each);
       return (
-        this.draw(datanodes.onHost(host), access, suits) ??
-        holders.flatMap((uuid) => datanodes.get(uuid) ?? []).find(suits) ??
-        this.draw(topology.findRack(topology.rackOfClient(host))?.datanodes ?? [], access, suits) ??
-        this.draw(topology.datanodes, access, suits)
+        this.draw(datanodes.onHost(host), access, isEligible) ??
+        holders.flatMap((uuid) => datanodes.get(uuid) ?? []).find(isEligible) ??
+        this.draw(topology.findRack(topology.rackOfClient(host))?.datanodes ?? [], access, isEligible) ??
+        this.draw(topology.datanodes, access, isEligible)
       );
     };
     return nearest(false) ?? nearest(true);
   }
 
-  private draw(among: readonly Datanode[], access: Access, suits: (datanode: Datanode) => boolean) {
+  private draw(among: readonly Datanode[], access: Access, isEligible: (datanode: Datanode) => boolean) {
     return chooseDatanodeByWeight(among, this.deps.random, (datanode) => {
-      if (!suits(datanode)) return 0;
+      if (!isEligible(datanode)) return 0;
       const space = access === 'write' ? Math.max(1, datanode.remainingBytes) : 1;
       return space * datanodeLoadWeight(this.deps, datanode, this.deps.status.nowMs);
     });

@@ -7,7 +7,9 @@ import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster
 const BLOCK = { id: 1 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
 
 function deleters(cluster: BlockManagerHarness): number[] {
-  return [...cluster.heartbeats()].filter(([, told]) => told.some(({ kind }) => kind === 'invalidate')).map(([i]) => i);
+  return [...cluster.heartbeats()]
+    .filter(([, issued]) => issued.some(({ kind }) => kind === 'invalidate'))
+    .map(([i]) => i);
 }
 
 test('a placement policy that chooses too many replicas stops the namenode before any is deleted', () => {
@@ -62,18 +64,18 @@ test('the partial replica of a datanode that has left a pipeline is deleted once
 test('a datanode that returns with replicas of deleted files is asked for a second report after a minute', () => {
   const cluster = new BlockManagerHarness().start(2).lead();
   const deleted = { ...BLOCK, stamp: 1000 };
-  const observe = () => ({ deleters: deleters(cluster), asked: [0, 1].filter((i) => cluster.wantsReport(i)) });
+  const observe = () => ({ deleters: deleters(cluster), reportRequests: [0, 1].filter((i) => cluster.wantsReport(i)) });
   for (const i of [0, 1]) {
     cluster.register(i);
     cluster.heartbeat(i);
     cluster.fullReport(i, i === 0 ? [deleted] : []);
   }
   cluster.settle();
-  assert.deepEqual(observe(), { deleters: [], asked: [] });
+  assert.deepEqual(observe(), { deleters: [], reportRequests: [] });
   cluster.silence(60_000);
-  assert.deepEqual(observe(), { deleters: [], asked: [0] });
+  assert.deepEqual(observe(), { deleters: [], reportRequests: [0] });
   cluster.fullReport(0, [deleted]);
   cluster.settle();
   cluster.advance(60_000);
-  assert.deepEqual(observe(), { deleters: [0], asked: [] });
+  assert.deepEqual(observe(), { deleters: [0], reportRequests: [] });
 });

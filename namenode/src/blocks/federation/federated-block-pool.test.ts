@@ -222,22 +222,22 @@ test('a location hint survives a full report that lacks it, and a dead datanode 
 
 test('only a leader that is sure of a block claims its replicas', () => {
   const member = new Member().lead();
-  const says = () => `${member.says(true)}, ${member.says(false)}`;
-  assert.equal(says(), 'disowned, disowned');
+  const statuses = () => `${member.says(true)}, ${member.says(false)}`;
+  assert.equal(statuses(), 'disowned, disowned');
   member.import([0]);
-  assert.equal(says(), 'disowned, disowned');
+  assert.equal(statuses(), 'disowned, disowned');
   member.commit();
   member.orders();
-  assert.equal(says(), 'disowned, nothing', 'it may have been restored');
+  assert.equal(statuses(), 'disowned, nothing', 'it may have been restored');
   member.blocks.safeMode.confirmEpoch();
-  assert.equal(says(), 'owned, owned');
+  assert.equal(statuses(), 'owned, owned');
   member.view.isExporting = true;
-  assert.equal(says(), 'disowned, nothing');
+  assert.equal(statuses(), 'disowned, nothing');
   Object.assign(member.view, { isExporting: false, isEvicting: true });
   member.hidden.add(50);
-  assert.equal(says(), 'disowned, disowned');
+  assert.equal(statuses(), 'disowned, disowned');
   member.blocks.setLeader(false, member.nowMs);
-  assert.equal(says(), 'nothing, nothing');
+  assert.equal(statuses(), 'nothing, nothing');
 });
 
 test('block reports received between export and import override the location hints', () => {

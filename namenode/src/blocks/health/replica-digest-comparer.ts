@@ -45,7 +45,7 @@ export class ReplicaDigestComparer {
   }
 
   /** The fingerprint in hexadecimal; undefined for an unknown block or when no replica was reported with one. */
-  textOf(slot: number): string | undefined {
+  formatDigest(slot: number): string | undefined {
     if (slot < 0) return undefined;
     const [high, low] = [this.map.fingerprintHighOf(slot), this.map.fingerprintLowOf(slot)];
     if (high === 0 && low === 0) return undefined;

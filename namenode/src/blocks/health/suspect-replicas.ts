@@ -70,16 +70,16 @@ export class SuspectReplicas {
   schedule(nowMs: number, firstWaitMs: number): number[] {
     const slots: number[] = [];
     let left = Math.min(this.checks.size, ROUND_LIMIT);
-    for (const [slot, look] of this.checks) {
+    for (const [slot, check] of this.checks) {
       if (left-- === 0) break;
       // Move each visited block to the end of the queue.
       this.checks.delete(slot);
-      if (nowMs >= look.dueMs) {
+      if (nowMs >= check.dueMs) {
         if (!this.requestVerification(slot)) continue;
         slots.push(slot);
-        look.dueMs = nowMs + backoffDelayMs({ firstMs: firstWaitMs, maxMs: LONGEST_WAIT_MS }, ++look.checks);
+        check.dueMs = nowMs + backoffDelayMs({ firstMs: firstWaitMs, maxMs: LONGEST_WAIT_MS }, ++check.checks);
       }
-      this.checks.set(slot, look);
+      this.checks.set(slot, check);
     }
     return slots;
   }

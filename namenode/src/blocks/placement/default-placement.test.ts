@@ -111,8 +111,8 @@ test('skips datanodes that are full or excluded, and those that will be full soo
 test('favored datanodes come first, the local one is avoided if requested and possible', () => {
   const cluster = new BlockManagerHarness().start(5, 2);
   const favored = [cluster.blocks.datanodes.get('dn3')!, cluster.blocks.datanodes.get('dn4')!];
-  const liked = cluster.blocks.chooseTargets(request(cluster, 0, { favored }), cluster.nowMs);
-  assert.ok(favored.every((datanode) => liked.some((storage) => storage.datanode === datanode)));
+  const favoredTargets = cluster.blocks.chooseTargets(request(cluster, 0, { favored }), cluster.nowMs);
+  assert.ok(favored.every((datanode) => favoredTargets.some((storage) => storage.datanode === datanode)));
   const avoidLocalNode = true;
   const away = cluster.blocks.chooseTargets(request(cluster, 0, { avoidLocalNode }), cluster.nowMs);
   assert.ok(away.every((storage) => testDatanodeIndexOf(storage.datanode) !== 0));

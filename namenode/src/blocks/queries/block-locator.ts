@@ -102,11 +102,11 @@ export class BlockLocator {
   private withoutSilent(slot: number, found: InternalBlockLocation[]): InternalBlockLocation[] {
     const { map, config, topology } = this.deps;
     if (!config.avoidStaleForRead || topology.silent.size === 0) return found;
-    const heard = found.filter(({ storage }) => !storage.datanode.isSilent);
+    const responsive = found.filter(({ storage }) => !storage.datanode.isSilent);
     const useful = new Set(
-      heard.map(({ blockIndex }) => blockIndex).filter((index) => map.internalLength(slot, index) > 0),
+      responsive.map(({ blockIndex }) => blockIndex).filter((index) => map.internalLength(slot, index) > 0),
     );
-    return useful.size > countNonEmptyDataBlocks(map.codingOf(slot)!, map.lengthOf(slot)) ? heard : found;
+    return useful.size > countNonEmptyDataBlocks(map.codingOf(slot)!, map.lengthOf(slot)) ? responsive : found;
   }
 
   private ofGroup(found: InternalBlockLocation[], corrupt: boolean): BlockLocations {

@@ -13,12 +13,12 @@ test('the replicas of many blocks are found with their states, and each volume i
   const bad = { id: 2 as BlockId, stamp: 1001 as GenerationStamp, lengthBytes: 100 };
   cluster.blocks.reportBadBlock(bad, testDatanodeUuid(2), testStorageId(2));
   const known = new Map<number, DatanodeStorageInfo>();
-  const look = (...blocks: number[]) => {
+  const locate = (...blocks: number[]) => {
     const scan = cluster.blocks.scanLocations(Float64Array.from(blocks), known);
     while (!scan.step(1));
     return scan.result;
   };
-  const { starts, volumes, states, newVolumes } = look(1, 99, 2);
+  const { starts, volumes, states, newVolumes } = locate(1, 99, 2);
   assert.deepEqual([...starts], [0, 2, 2, 4]);
   const found = [...volumes].map((volume, at) => [newVolumes.get(volume)?.storage, REPLICA_STATES[states[at] ?? 9]]);
   const sorted = found.map(String).sort();
@@ -29,5 +29,5 @@ test('the replicas of many blocks are found with their states, and each volume i
     [testStorageId(2), 'corrupt'],
   ];
   assert.deepEqual(sorted, expected.map(String));
-  assert.equal(look(1).newVolumes.size, 0);
+  assert.equal(locate(1).newVolumes.size, 0);
 });

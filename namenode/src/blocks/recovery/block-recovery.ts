@@ -110,8 +110,8 @@ export class BlockRecovery {
       if (at >= 0) recoveries.splice(at, 1);
     }
     const candidates = this.candidates(this.deps.map.slotOf(block), construction);
-    const heard = candidates.filter(({ isSilent }) => !isSilent);
-    const live = heard.length > 0 ? heard : candidates;
+    const responsive = candidates.filter(({ isSilent }) => !isSilent);
+    const live = responsive.length > 0 ? responsive : candidates;
     if (live.every((datanode) => construction.tried.includes(datanode))) construction.tried.length = 0;
     let primary: Datanode | undefined;
     for (const datanode of live) {

@@ -16,7 +16,7 @@ function leave(cluster: BlockManagerHarness, ...which: readonly number[]): void 
   for (const i of which) cluster.blocks.setDecommissioning(node(cluster, i), true, cluster.nowMs);
 }
 
-function stay(cluster: BlockManagerHarness, i: number): void {
+function recommission(cluster: BlockManagerHarness, i: number): void {
   cluster.blocks.setDecommissioning(node(cluster, i), false, cluster.nowMs);
 }
 
@@ -171,7 +171,7 @@ test('a recommissioned datanode serves again, and the new replicas become excess
   leave(cluster, 0);
   rounds(cluster, 30);
   assert.deepEqual(states(cluster, 0), ['DECOMMISSIONED']);
-  stay(cluster, 0);
+  recommission(cluster, 0);
   assert.equal(node(cluster, 0).leavingServiceStatus, undefined);
   rounds(cluster, 10);
   assert.deepEqual(states(cluster, 0), ['NORMAL']);
@@ -269,7 +269,7 @@ test('whatever happens during it, when decommissioning ends, all blocks have eno
         });
       }
       for (let i = 0; i < DATANODES; i++) if (!node(cluster, i).alive) back(cluster, i, written);
-      for (let i = 3; i < DATANODES; i++) stay(cluster, i);
+      for (let i = 3; i < DATANODES; i++) recommission(cluster, i);
       rounds(cluster, 150);
       for (let i = 0; i < DATANODES; i++) assert.notEqual(node(cluster, i).adminState, 'DECOMMISSION_INPROGRESS');
     }),
@@ -303,7 +303,7 @@ function apply(cluster: BlockManagerHarness, written: Map<number, number>, step:
       leave(cluster, step.dn);
       return;
     case 'stay':
-      stay(cluster, step.dn);
+      recommission(cluster, step.dn);
       return;
     case 'kill':
       cluster.nowMs += 700_000;

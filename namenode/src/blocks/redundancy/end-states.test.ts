@@ -27,7 +27,8 @@ function deletions(commands: readonly DatanodeCommand[]): string[] {
 }
 
 /** True when the datanode must lead a recovery. */
-const leads = (commands: readonly DatanodeCommand[]): boolean => commands.some(({ kind }) => kind === 'recover');
+const hasRecoveryCommand = (commands: readonly DatanodeCommand[]): boolean =>
+  commands.some(({ kind }) => kind === 'recover');
 
 /** A client truncates the block. */
 function truncate({ blocks }: BlockManagerHarness, recoveryStamp: number, ...datanodes: readonly number[]): void {
@@ -84,12 +85,12 @@ test('a truncation continues with another datanode when the one that leads it wa
   const bench = cluster(3);
   bench.write(B, 3, 0, 1, 2);
   truncate(bench, NEWER, 0, 1, 2);
-  const first = [0, 1, 2].find((i) => leads(bench.heartbeat(i))) as number;
+  const first = [0, 1, 2].find((i) => hasRecoveryCommand(bench.heartbeat(i))) as number;
   assert.deepEqual(bench.blocks.recoveriesToRepeat(bench.nowMs), []);
   bench.register(first);
   assert.deepEqual(bench.blocks.recoveriesToRepeat(bench.nowMs), [FILE]);
   truncate(bench, NEWER + 1, 0, 1, 2);
-  const second = [0, 1, 2].find((i) => leads(bench.heartbeat(i))) as number;
+  const second = [0, 1, 2].find((i) => hasRecoveryCommand(bench.heartbeat(i))) as number;
   assert.notEqual(second, first);
   assert.deepEqual(bench.blocks.recoveriesToRepeat(bench.nowMs), []);
   bench.silence(6000, second);
@@ -107,7 +108,7 @@ test('a block recovery without an available primary datanode starts when one of 
   bench.register(0);
   bench.heartbeat(0);
   assert.deepEqual(bench.blocks.recoveriesToRepeat(bench.nowMs), []);
-  assert.ok(leads(bench.heartbeat(0)));
+  assert.ok(hasRecoveryCommand(bench.heartbeat(0)));
 });
 
 test('on three datanodes, a replica that stays damaged is replaced where it is, and it is not read again and again', () => {
@@ -118,9 +119,9 @@ test('on three datanodes, a replica that stays damaged is replaced where it is, 
   let deleted = false;
   for (let second = 0; second < 60; second++) {
     bench.advance(1000);
-    const isAsked = bench.blocks.datanodes.get(testDatanodeUuid(0))!.verifies.length > 0;
+    const isVerifyRequested = bench.blocks.datanodes.get(testDatanodeUuid(0))!.verifies.length > 0;
     const commands = bench.heartbeats();
-    if (isAsked) {
+    if (isVerifyRequested) {
       checks++;
       bench.blocks.reportBadBlock(WHOLE, testDatanodeUuid(0), testStorageId(0));
     }

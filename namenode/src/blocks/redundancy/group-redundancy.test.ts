@@ -135,12 +135,12 @@ test('a damaged internal block is deleted after it is replaced', () => {
 });
 
 test('without a free datanode, a damaged internal block is deleted to make room, unless the group has none to spare', () => {
-  for (const spoiled of [[2], [2, 4]]) {
+  for (const corrupted of [[2], [2, 4]]) {
     const cluster = new BlockManagerHarness({ pendingTimeoutMs: 1000 }).start(5).lead();
     const group = new TestBlockGroup(cluster).write();
-    for (const blockIndex of spoiled) group.spoil(blockIndex, blockIndex);
+    for (const blockIndex of corrupted) group.spoil(blockIndex, blockIndex);
     const deleted = [1, 2, 3].flatMap(() => group.collectCommands().deleted);
-    assert.deepEqual(deleted[0], spoiled.length === 1 ? [2, 2] : undefined);
+    assert.deepEqual(deleted[0], corrupted.length === 1 ? [2, 2] : undefined);
   }
 });
 

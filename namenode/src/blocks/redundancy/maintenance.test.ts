@@ -92,11 +92,11 @@ test('dfs.namenode.maintenance.replication.min: two replicas must be in service,
   assert.equal(rounds(strict, 20), 1);
   assert.deepEqual([node(strict, 0).adminState, node(strict, 1).adminState], ['IN_MAINTENANCE', 'IN_MAINTENANCE']);
   assert.deepEqual(strict.where(1), [2, 3]);
-  const careless = new BlockManagerHarness({ maintenanceMinReplication: 0 }).start(3).lead();
-  careless.write(1, 1, 0);
-  maintain(careless, 0);
-  assert.equal(node(careless, 0).adminState, 'IN_MAINTENANCE');
-  assert.equal(rounds(careless, 12), 0);
+  const withoutMinimum = new BlockManagerHarness({ maintenanceMinReplication: 0 }).start(3).lead();
+  withoutMinimum.write(1, 1, 0);
+  maintain(withoutMinimum, 0);
+  assert.equal(node(withoutMinimum, 0).adminState, 'IN_MAINTENANCE');
+  assert.equal(rounds(withoutMinimum, 12), 0);
 });
 
 test('a dead datanode that comes back during its maintenance serves again with its replicas', () => {

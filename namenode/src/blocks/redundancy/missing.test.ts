@@ -6,15 +6,15 @@ import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 
 /** The owners that are found in pages of `count` places, page by page. */
 function pages(cluster: BlockManagerHarness, count: number, most = Number.POSITIVE_INFINITY): number[] {
-  const told: number[] = [];
+  const reported: number[] = [];
   for (let place = 0; place >= 0; ) {
     let left = most;
     place = cluster.blocks.scanMissing(place, count, (owner) => {
-      told.push(owner);
+      reported.push(owner);
       return --left > 0;
     });
   }
-  return told;
+  return reported;
 }
 
 function loseAll(cluster: BlockManagerHarness, id: number): void {

@@ -13,15 +13,15 @@ const EXPIRY_MS = 2 * 300_000 + 10 * 3000;
 function copies(
   commands: ReadonlyMap<number, readonly DatanodeCommand[]>,
 ): { from: number; to: readonly DatanodeStorageInfo[] }[] {
-  return [...commands].flatMap(([from, told]) =>
-    told.flatMap((command) =>
+  return [...commands].flatMap(([from, issued]) =>
+    issued.flatMap((command) =>
       command.kind === 'transfer' ? command.items.map(({ targets: to }) => ({ from, to })) : [],
     ),
   );
 }
 
 function deletions(commands: ReadonlyMap<number, readonly DatanodeCommand[]>): number[] {
-  return [...commands].filter(([, told]) => told.some(({ kind }) => kind === 'invalidate')).map(([i]) => i);
+  return [...commands].filter(([, issued]) => issued.some(({ kind }) => kind === 'invalidate')).map(([i]) => i);
 }
 
 /** Datanodes with storages of these types. All files have the same policy. */
@@ -46,8 +46,8 @@ test('copies go to the storage types of the file’s policy, and to its fallback
     const cluster = mixed(policy, types);
     cluster.write(1, 3, 0, 1);
     cluster.advance(1);
-    const told = copies(cluster.heartbeats());
-    const targets = told.flatMap(({ to }) => to.map(({ datanode }) => testDatanodeIndexOf(datanode)));
+    const issued = copies(cluster.heartbeats());
+    const targets = issued.flatMap(({ to }) => to.map(({ datanode }) => testDatanodeIndexOf(datanode)));
     assert.deepEqual(targets, wanted, `${policy} on ${types}`);
   }
 });
@@ -111,12 +111,12 @@ test('blocks with one replica left are copied first, and no datanode copies more
   for (let id = 1; id <= 6; id++) cluster.write(id, 3, 0, 1);
   for (let id = 11; id <= 16; id++) cluster.write(id, 3, 2);
   for (let round = 0; round < 10; round++) cluster.advance(1);
-  const told = [...cluster.heartbeats()].flatMap(([from, commands]) =>
+  const issued = [...cluster.heartbeats()].flatMap(([from, commands]) =>
     commands.flatMap((command) =>
       command.kind === 'transfer' ? command.items.map(({ block }) => ({ from, id: block.id })) : [],
     ),
   );
-  const by = (i: number) => told.filter(({ from }) => from === i).map(({ id }) => id as number);
+  const by = (i: number) => issued.filter(({ from }) => from === i).map(({ id }) => id as number);
   assert.equal(by(2).length, 2);
   for (const i of [0, 1]) assert.ok(by(i).length <= 2 && by(i).every((id) => id < 10));
   assert.equal(cluster.blocks.stats(cluster.nowMs).highestPriorityLowRedundancyBlocks > 0, true);

@@ -111,9 +111,11 @@ test('an rfs datanode is preferred to Apache datanodes as primary of a group rec
       [0, 1, 2, 3, 4].map(at),
       0 as never,
     );
-    const told = [...cluster.heartbeats()].filter(([, commands]) => commands.some(({ kind }) => kind === 'recover'));
+    const recipients = [...cluster.heartbeats()].filter(([, commands]) =>
+      commands.some(({ kind }) => kind === 'recover'),
+    );
     assert.deepEqual(
-      told.map(([i]) => i),
+      recipients.map(([i]) => i),
       [own],
     );
   }

@@ -73,7 +73,7 @@ export class AuditLog {
     if (this.skipped.has(command)) return;
     const attributes = shown === undefined ? undefined : this.attributesOf(shown);
     const callerContext = this.contextText(context.callerContext);
-    const time = this.times.textOf(this.deps.clock.nowMs());
+    const time = this.times.format(this.deps.clock.nowMs());
     const line = formatAuditLine({ allowed, context, command, source, destination, attributes, callerContext });
     this.deps.write(`${time} INFO FSNamesystem.audit: ${line}`);
   }

@@ -20,13 +20,13 @@ export interface AuditedCall {
 export function formatAuditLine(call: AuditedCall): string {
   const { context, source, destination, callerContext } = call;
   const address = context.clientAddress;
-  const said = callerContext === undefined ? '' : `\tcallerContext=${callerContext}`;
+  const contextField = callerContext === undefined ? '' : `\tcallerContext=${callerContext}`;
   const trace = context.span === undefined ? '' : `\ttrace_id=${context.span.traceId}`;
   return (
     `allowed=${call.allowed}\tugi=${formatUgi(context)}\tip=${address === '' ? 'null' : `/${address}`}` +
     `\tcmd=${call.command}\tsrc=${pathText(source)}` +
     `\tdst=${pathText(destination)}\tperm=${call.attributes ?? 'null'}` +
-    `\tproto=${context.protocol ?? 'rpc'}${said}${trace}\n`
+    `\tproto=${context.protocol ?? 'rpc'}${contextField}${trace}\n`
   );
 }
 
@@ -70,7 +70,7 @@ export class AuditTimestampFormatter {
   private text = '';
 
   /** PERF: most lines come in the same second as the line before them, so only the last digits are new. */
-  textOf(timeMs: number): string {
+  format(timeMs: number): string {
     const second = Math.floor(timeMs / 1000);
     if (second !== this.second) {
       this.second = second;

@@ -16,7 +16,7 @@ import { ChangeFeedPageCache } from './page-cache.js';
 
 const NO_DIGESTS = { digestOf: () => undefined, ownerOf: () => undefined };
 
-interface Told {
+interface ReceivedEvent {
   readonly id: number | undefined;
   readonly type: string;
   readonly path: string | null;
@@ -24,7 +24,7 @@ interface Told {
 }
 
 /** Everything that `user` is told about, from the index on. */
-function toldTo({ machine }: NamespaceHarness, user: TestUserName, below = '', from = 1): Told[] {
+function eventsFor({ machine }: NamespaceHarness, user: TestUserName, below = '', from = 1): ReceivedEvent[] {
   const reader = new ChangeFeedReader(new ChangeFeedPageCache(machine, NO_DIGESTS), machine, {
     caller: testCallerOf(user),
     below,
@@ -35,24 +35,24 @@ function toldTo({ machine }: NamespaceHarness, user: TestUserName, below = '', f
   const events = text.split('\n\n').filter((each) => each !== '');
   return events.map((each) => {
     const [, id, data = ''] = /^(?:id: (\d+)\n)?data: (.*)$/.exec(each) ?? [];
-    const { type, path, destination } = JSON.parse(data) as Told;
+    const { type, path, destination } = JSON.parse(data) as ReceivedEvent;
     return { id: id === undefined ? undefined : Number(id), type, path, ...(destination && { destination }) };
   });
 }
 
-function lines(told: readonly Told[]): string[] {
-  return told.map(({ type, path, destination }) => [type, path ?? '?', destination].filter(Boolean).join(' '));
+function lines(received: readonly ReceivedEvent[]): string[] {
+  return received.map(({ type, path, destination }) => [type, path ?? '?', destination].filter(Boolean).join(' '));
 }
 
 test('only the last event of a change has an id, so that a resuming client receives the whole change again or none of it', () => {
   const harness = NamespaceHarness.made();
   harness.run('root', CommandKind.MKDIRS, { path: '/a/b', mode: 0o755 });
   const index = harness.log.length;
-  assert.deepEqual(toldTo(harness, 'root'), [
+  assert.deepEqual(eventsFor(harness, 'root'), [
     { id: undefined, type: 'mkdir', path: '/a' },
     { id: index, type: 'mkdir', path: '/a/b' },
   ]);
-  assert.deepEqual(toldTo(harness, 'root', '', index + 1), []);
+  assert.deepEqual(eventsFor(harness, 'root', '', index + 1), []);
 });
 
 test('a page is filtered in slices, which give the same text as one pass', () => {
@@ -77,8 +77,13 @@ test('a path filter returns only the events that affect that path', () => {
   harness.run('root', CommandKind.RENAME, { source: '/c', destination: '/a/c' });
   harness.run('root', CommandKind.RENAME, { source: '/a', destination: '/d' });
   harness.run('root', CommandKind.SET_PERMISSION, { path: '/d', mode: 0o700 });
-  assert.deepEqual(lines(toldTo(harness, 'root', '/a')), ['mkdir /a', 'mkdir /a/b', 'rename /c /a/c', 'rename /a /d']);
-  assert.deepEqual(lines(toldTo(harness, 'root', '/a/b')), ['mkdir /a/b', 'rename /a /d']);
+  assert.deepEqual(lines(eventsFor(harness, 'root', '/a')), [
+    'mkdir /a',
+    'mkdir /a/b',
+    'rename /c /a/c',
+    'rename /a /d',
+  ]);
+  assert.deepEqual(lines(eventsFor(harness, 'root', '/a/b')), ['mkdir /a/b', 'rename /a /d']);
 });
 
 test('a user sees events only for paths that they could find by listing directories', () => {
@@ -90,20 +95,20 @@ test('a user sees events only for paths that they could find by listing director
   harness.run('alice', CommandKind.RENAME, { source: '/alice/gift', destination: '/shared/gift' });
   harness.run('alice', CommandKind.RENAME, { source: '/shared/gift', destination: '/alice/gift' });
   harness.run('bob', CommandKind.SET_XATTR, { path: '/shared', namespace: 0, name: 'a', flags: 1, limit: 2 });
-  assert.deepEqual(lines(toldTo(harness, 'bob')), [
+  assert.deepEqual(lines(eventsFor(harness, 'bob')), [
     'mkdir /alice',
     'mkdir /shared',
     'rename ? /shared/gift',
     'delete /shared/gift',
   ]);
-  assert.equal(toldTo(harness, 'alice').length, toldTo(harness, 'root').length - 1);
+  assert.equal(eventsFor(harness, 'alice').length, eventsFor(harness, 'root').length - 1);
   // What is in a directory is judged by where the directory is now.
   harness.run('alice', CommandKind.SET_PERMISSION, { path: '/alice', mode: 0o755 });
   harness.run('alice', CommandKind.RENAME, { source: '/alice/gift', destination: '/shared/gift' });
-  assert.ok(lines(toldTo(harness, 'bob')).includes('mkdir /alice/gift/inside'));
+  assert.ok(lines(eventsFor(harness, 'bob')).includes('mkdir /alice/gift/inside'));
   // But the names of directories that they cannot find stay hidden, also after something has moved out of them.
   harness.run('alice', CommandKind.SET_PERMISSION, { path: '/alice', mode: 0o700 });
-  assert.ok(!lines(toldTo(harness, 'bob')).some((line) => line.includes('/alice/')));
+  assert.ok(!lines(eventsFor(harness, 'bob')).some((line) => line.includes('/alice/')));
 });
 
 test('the names in a directory that no longer exists stay hidden', () => {
@@ -114,17 +119,17 @@ test('the names in a directory that no longer exists stay hidden', () => {
   harness.run('alice', CommandKind.RENAME, { source: '/alice/plan/gift', destination: '/shared/gift' });
   harness.run('alice', CommandKind.DELETE, { path: '/alice', recursive: true });
   const hidden = ['mkdir /alice', 'mkdir /shared', 'rename ? /shared/gift', 'delete /alice'];
-  assert.deepEqual(lines(toldTo(harness, 'bob')), hidden);
+  assert.deepEqual(lines(eventsFor(harness, 'bob')), hidden);
   // A new directory with the same name says nothing about the old one.
   harness.run('alice', CommandKind.MKDIRS, { path: '/alice', mode: 0o755 });
-  assert.deepEqual(lines(toldTo(harness, 'bob')), [...hidden, 'mkdir /alice']);
+  assert.deepEqual(lines(eventsFor(harness, 'bob')), [...hidden, 'mkdir /alice']);
 });
 
 test('a client that reads old events after a directory was renamed receives the events inside that directory', () => {
   const harness = NamespaceHarness.made();
   harness.run('alice', CommandKind.MKDIRS, { path: '/a/b/c', mode: 0o755 });
   harness.run('alice', CommandKind.RENAME, { source: '/a', destination: '/d' });
-  assert.deepEqual(lines(toldTo(harness, 'bob')), ['mkdir /a', 'mkdir /a/b', 'mkdir /a/b/c', 'rename /a /d']);
+  assert.deepEqual(lines(eventsFor(harness, 'bob')), ['mkdir /a', 'mkdir /a/b', 'mkdir /a/b/c', 'rename /a /d']);
 });
 
 test('a user cannot find out hidden paths by asking for events below them', () => {
@@ -133,12 +138,12 @@ test('a user cannot find out hidden paths by asking for events below them', () =
   harness.run('alice', CommandKind.SET_PERMISSION, { path: '/alice', mode: 0o700 });
   harness.run('alice', CommandKind.RENAME, { source: '/alice/plan/file', destination: '/shared/file' });
   harness.run('alice', CommandKind.RENAME, { source: '/shared/file', destination: '/alice/plan/back' });
-  assert.deepEqual(lines(toldTo(harness, 'bob', '/shared')), [
+  assert.deepEqual(lines(eventsFor(harness, 'bob', '/shared')), [
     'mkdir /shared',
     'rename ? /shared/file',
     'delete /shared/file',
   ]);
-  assert.deepEqual(toldTo(harness, 'bob', '/alice/plan'), []);
+  assert.deepEqual(eventsFor(harness, 'bob', '/alice/plan'), []);
 });
 
 test('a client that waits at the end of the feed receives events that are later appended to the same store row', () => {
@@ -149,14 +154,14 @@ test('a client that waits at the end of the feed receives events that are later 
     () => new ChangeFeedReader(pages, machine, { caller: testCallerOf('root'), below: '', from: 1 }),
   );
   const texts = ['', ''];
-  const go = (at: number): void => {
+  const readNext = (at: number): void => {
     const reader = readers[at] as ChangeFeedReader;
     while (!reader.isAtEnd) texts[at] = `${texts[at]}${reader.read()}`;
   };
   for (let i = 0; i < 400; i++) {
     harness.run('root', CommandKind.MKDIRS, { path: `/d${i}`, mode: 0o755 });
-    go(0);
-    if (i % 37 === 0 || i === 399) go(1);
+    readNext(0);
+    if (i % 37 === 0 || i === 399) readNext(1);
   }
   assert.equal(texts[0], texts[1]);
   const paths = [...(texts[0] as string).matchAll(/"path":"\/d(\d+)"/g)].map(([, number]) => Number(number));

@@ -20,7 +20,7 @@ test('a client that no longer writes a file gets the reason when it requests ano
     cryptoProtocolVersion: [],
   });
   const fileId = created.response?.fs?.fileId ?? 0;
-  const askAs = (clientName: string) => {
+  const requestAs = (clientName: string) => {
     const datanodes = { existings: [], excludes: [], existingStorageUuids: [], numAdditionalNodes: 1 };
     const { response, refusal } = node.call('getAdditionalDatanode', {
       src: '/f',
@@ -31,13 +31,13 @@ test('a client that no longer writes a file gets the reason when it requests ano
     });
     return response === undefined ? `${refusal?.code}: ${refusal?.message}` : 'answered';
   };
-  assert.equal(askAs('ann'), 'answered');
+  assert.equal(requestAs('ann'), 'answered');
   const bob = `/f (inode ${fileId}) Holder bob does not have any open files.`;
-  assert.equal(askAs('bob'), `LeaseExpiredException: Client (=bob) is not the lease owner (=ann: ${bob}`);
+  assert.equal(requestAs('bob'), `LeaseExpiredException: Client (=bob) is not the lease owner (=ann: ${bob}`);
   node.call('complete', { src: '/f', clientName: 'ann', fileId });
-  assert.equal(askAs('bob'), `LeaseExpiredException: File is not open for writing: ${bob}`);
+  assert.equal(requestAs('bob'), `LeaseExpiredException: File is not open for writing: ${bob}`);
   node.call('delete', { src: '/f', recursive: false });
-  assert.equal(askAs('bob'), `FileNotFoundException: File does not exist: ${bob}`);
+  assert.equal(requestAs('bob'), `FileNotFoundException: File does not exist: ${bob}`);
 });
 
 test('a pipeline gets a second datanode in its own rack only if no other rack has one and the replication allows it', () => {

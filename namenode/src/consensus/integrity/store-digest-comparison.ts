@@ -71,10 +71,10 @@ export class StoreDigestComparison {
 
   /** True if a majority of `voters`, the voting namenodes, shares a state that differs from this one's. */
   isOutvoted(voters: readonly PeerId[]): boolean {
-    const opponents = voters.filter((peer) => this.mismatches.has(peer));
-    if (opponents.length <= voters.length / 2) return false;
+    const disagreeing = voters.filter((peer) => this.mismatches.has(peer));
+    if (disagreeing.length <= voters.length / 2) return false;
     return this.digests.some((own) => {
-      const others = opponents
+      const others = disagreeing
         .flatMap((peer) => this.theirs.get(peer)?.find(({ index }) => index === own.index)?.digest ?? [])
         .filter((digest) => digest !== own.digest);
       return others.some((digest) => others.filter((other) => other === digest).length > voters.length / 2);

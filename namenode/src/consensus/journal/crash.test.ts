@@ -47,7 +47,7 @@ function live(disk: SimulatedDisk, random: Random, seed: number, model: Model): 
   const marks: { ticket: number; entries: number; states: number }[] = [];
   let last: number = journal.lastIndex;
   let term: number = Math.max(journal.hardState.term, 1);
-  let firm = last;
+  let committed = last;
   const acknowledge = (): void => {
     while (marks.length > 0 && marks[0]!.ticket <= watched.durableTicket) {
       const mark = marks.shift()!;
@@ -59,9 +59,9 @@ function live(disk: SimulatedDisk, random: Random, seed: number, model: Model): 
     if (journal.isNew) journal.initialize(7);
     for (let i = 0; i < APPENDS && !disk.stopped; i++) {
       let state: HardState | null = null;
-      if (random.below(5) === 0 && last > firm) {
+      if (random.below(5) === 0 && last > committed) {
         term++;
-        last = firm + random.below(last - firm);
+        last = committed + random.below(last - committed);
         state = testHardState(term, 7, 0);
       }
       const entries: LogEntry[] = [];
@@ -75,7 +75,7 @@ function live(disk: SimulatedDisk, random: Random, seed: number, model: Model): 
       marks.push({ ticket, entries: model.written.length, states: model.hardStates.length });
       for (let steps = random.below(4); steps > 0 && disk.step(); steps--);
       acknowledge();
-      if (random.below(6) === 0) firm = Math.min(journal.lastIndex, last);
+      if (random.below(6) === 0) committed = Math.min(journal.lastIndex, last);
     }
     disk.runAll();
   } catch (error) {

@@ -17,14 +17,14 @@ const TWO_32 = 4294967296;
 
 /**
  * Reads the frames of a segment one after another, in large chunks. After `next()` has returned true, the frame's
- * content is in `buffer` from `contentStart` to `contentEnd`. With `keep`, buffers are not reused, so that views stay
+ * content is in `buffer` from `contentStart` to `contentEnd`. With `shouldKeep`, buffers are not reused, so that views stay
  * valid.
  */
 export class JournalFrameReader {
   private readonly segment: JournalSegment;
   private readonly salt: number;
   private readonly end: number;
-  private readonly keep: boolean;
+  private readonly shouldKeep: boolean;
   private readonly chunkBytes: number;
   buffer: Buffer = Buffer.alloc(0);
   private view = new DataView(this.buffer.buffer);
@@ -42,13 +42,13 @@ export class JournalFrameReader {
   /** Why the last `next()` returned false; empty at the end of the file. */
   broken = '';
 
-  constructor(segment: JournalSegment, start: number, end: number, keep = false, chunkBytes = CHUNK_BYTES) {
+  constructor(segment: JournalSegment, start: number, end: number, shouldKeep = false, chunkBytes = CHUNK_BYTES) {
     this.segment = segment;
     this.salt = segment.header.salt;
     this.position = start;
     this.following = start;
     this.end = end;
-    this.keep = keep;
+    this.shouldKeep = shouldKeep;
     this.chunkBytes = chunkBytes;
   }
 
@@ -142,7 +142,7 @@ export class JournalFrameReader {
     if (position + length > this.end) return false;
     if (position >= this.base && position + length <= this.base + this.filled) return true;
     const wanted = Math.min(Math.max(length, this.chunkBytes), this.end - position);
-    if (this.keep || this.buffer.length < wanted) {
+    if (this.shouldKeep || this.buffer.length < wanted) {
       this.buffer = Buffer.allocUnsafeSlow(wanted);
       this.view = new DataView(this.buffer.buffer);
     }

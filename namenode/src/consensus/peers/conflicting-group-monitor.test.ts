@@ -38,21 +38,21 @@ function reaction(own: GroupClaimProto, other: GroupClaimProto): string {
   return events.join() || 'serves';
 }
 
-const meet = (one: GroupClaimProto, other: GroupClaimProto) => `${reaction(one, other)} ${reaction(other, one)}`;
+const reactions = (one: GroupClaimProto, other: GroupClaimProto) => `${reaction(one, other)} ${reaction(other, one)}`;
 
 test('a Raft group stops when it finds a group restored from its backup, and unrelated restores both refuse writes', () => {
-  assert.equal(meet(ORIGINAL, RESTORED), 'stops serves');
-  assert.equal(meet(RESTORED, DESCENDANT), 'stops serves');
-  assert.equal(meet(RESTORED, SIBLING), 'refuses refuses');
-  assert.equal(meet(SIBLING, DESCENDANT), 'refuses refuses');
-  assert.equal(meet(RESTORED, RESTORED), 'serves serves');
-  assert.equal(meet(ORIGINAL, leaderOf(1, [], 'another')), 'serves serves');
+  assert.equal(reactions(ORIGINAL, RESTORED), 'stops serves');
+  assert.equal(reactions(RESTORED, DESCENDANT), 'stops serves');
+  assert.equal(reactions(RESTORED, SIBLING), 'refuses refuses');
+  assert.equal(reactions(SIBLING, DESCENDANT), 'refuses refuses');
+  assert.equal(reactions(RESTORED, RESTORED), 'serves serves');
+  assert.equal(reactions(ORIGINAL, leaderOf(1, [], 'another')), 'serves serves');
 });
 
 test('neither a member without a quorum nor a single restored namenode in safe mode affects a working group', () => {
   for (const stray of [SIBLING, DESCENDANT]) {
     assert.equal(reaction(RESTORED, { ...stray, hasLease: false }), 'serves');
-    assert.equal(meet(RESTORED, { ...stray, isTentative: true }), 'serves exits');
+    assert.equal(reactions(RESTORED, { ...stray, isTentative: true }), 'serves exits');
   }
 });
 

@@ -83,12 +83,12 @@ export class HaTransitions {
       done(undefined);
       return;
     }
-    const leads = (): boolean => this.group.leading;
+    const isLeader = (): boolean => this.group.leading;
     waitForRaftGroupCondition(
       this.group,
       this.caller.clock,
       CALL_MS,
-      leads,
+      isLeader,
       'This namenode was not elected in time',
       done,
     );

@@ -207,12 +207,12 @@ export class MembershipManager {
       done(failure('ServiceFailedException', `${target.name} has no vote yet`));
       return;
     }
-    const leads = (): boolean => this.group.leader?.id === target.id;
+    const isLeader = (): boolean => this.group.leader?.id === target.id;
     waitForRaftGroupCondition(
       this.group,
       this.clock,
       TRANSFER_MS,
-      leads,
+      isLeader,
       `${target.name} did not take over in time`,
       done,
     );

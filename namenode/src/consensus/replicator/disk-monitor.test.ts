@@ -24,7 +24,7 @@ test('when all disks are busy, no leader steps down', () => {
   assert.equal(replicator.disks.shouldStepDown, false);
   for (const end of ends) end();
   group.run(200);
-  assert.deepEqual(responses.heard, ['did a']);
+  assert.deepEqual(responses.events, ['did a']);
   assert.deepEqual([replicator.leading, replicator.term], [true, term]);
 });
 
@@ -50,7 +50,7 @@ test('a leader without a possible successor reports the problem, refuses changes
   assert.deepEqual([replicator.disks.fault, replicator.disks.stalledMs], [undefined, 0]);
   replicator.propose(COMMAND, responses.sink());
   group.run(200);
-  assert.deepEqual(responses.heard, ['did a']);
+  assert.deepEqual(responses.events, ['did a']);
 });
 
 test('after a process pause, pending disk completions are handled before the disk is considered hung', () => {
@@ -99,7 +99,7 @@ test('a leader steps down when its state machine stalls completely, but not whil
     applier.congested = false;
     group.run(100);
   }
-  assert.equal(responses.heard.length, 5);
+  assert.equal(responses.events.length, 5);
   applier.congested = true;
   replicator.propose(COMMAND, responses.sink());
   group.run(5200);

@@ -11,12 +11,12 @@ const VOTERS = [1, 2, 3];
 
 /** Sends a read to a member. Returns the responses. */
 function read(harness: ReplicatorHarness): { readable: number[]; refused: Failure[] } {
-  const heard = { readable: [] as number[], refused: [] as Failure[] };
+  const received = { readable: [] as number[], refused: [] as Failure[] };
   harness.replicator.readIndex({
-    readable: (index) => heard.readable.push(index),
-    refused: (failure) => heard.refused.push(failure),
+    readable: (index) => received.readable.push(index),
+    refused: (failure) => received.refused.push(failure),
   });
-  return heard;
+  return received;
 }
 
 test('three members elect a leader, commit by majority, and continue when the leader dies', () => {
@@ -27,7 +27,7 @@ test('three members elect a leader, commit by majority, and continue when the le
   assert.ok(first !== undefined);
   for (const command of ['a', 'b']) first.replicator.propose(Buffer.from(command), responses.sink());
   group.run(200);
-  assert.deepEqual(responses.heard, ['did a', 'did b']);
+  assert.deepEqual(responses.events, ['did a', 'did b']);
 
   const dead = first.replicator.self;
   group.down.add(dead);
@@ -66,7 +66,7 @@ test('proposals during a journal write are sent as one message, which also conta
   const counts = group.sent.map((message) => (message.type === 'appendEntries' ? message.entries.length : -1));
   assert.deepEqual(counts, [3, 3]);
   group.settle();
-  assert.deepEqual(responses.heard, ['did a', 'did b', 'did c', 'did d']);
+  assert.deepEqual(responses.events, ['did a', 'did b', 'did c', 'did d']);
   const notices = group.sent.filter((message) => message.type === 'appendEntries' && message.noReply);
   assert.equal(notices.length, 2, 'one for each member when no more messages follow');
   for (const applier of group.appliers.values()) assert.deepEqual(applier.commands, ['a', 'b', 'c', 'd']);
@@ -96,21 +96,21 @@ test('a follower read sees everything that any member had committed before the r
   group.leader!.replicator.propose(Buffer.from('a'), responses.sink());
   group.settle();
   const [follower] = group.followers;
-  const heard = read(follower!);
+  const received = read(follower!);
   group.run(200);
-  assert.equal(heard.readable.length, 1);
-  assert.ok(heard.readable[0]! >= responses.indexes[0]!);
+  assert.equal(received.readable.length, 1);
+  assert.ok(received.readable[0]! >= responses.indexes[0]!);
 });
 
 test('a read is refused when the leader does not respond, and at once when there is no leader', () => {
   const group = new SimulatedRaftGroup(VOTERS);
   group.run(2000);
-  const [asking, other] = group.followers;
+  const [requester, other] = group.followers;
   group.down.add(group.leader!.replicator.self).add(other!.replicator.self);
-  const unanswered = read(asking!);
+  const unanswered = read(requester!);
   group.run(3 * TEST_ELECTION_TICKS * TEST_RAFT_TICK_MS);
   assert.equal(unanswered.refused.length, 1);
-  assert.equal(read(asking!).refused.length, 1);
+  assert.equal(read(requester!).refused.length, 1);
 });
 
 test("a leader's lease expires by the clock, also while its process is paused", () => {
@@ -142,14 +142,14 @@ test('a leader has a lease while a quorum answers, and loses it once the quorum 
 test('listeners on every member are notified of the new leader', () => {
   const group = new SimulatedRaftGroup(VOTERS);
   const views = [...group.benches.values()].map((harness) => new RaftGroupView(harness.replicator));
-  const heard = views.map(() => 0);
+  const received = views.map(() => 0);
   for (const [i, view] of views.entries()) {
     view.watch(() => {
-      heard[i] = (heard[i] ?? 0) + 1;
+      received[i] = (received[i] ?? 0) + 1;
     });
   }
   group.run(2000);
-  assert.ok(heard.every((count) => count > 0));
+  assert.ok(received.every((count) => count > 0));
   const leader = group.leader!.replicator.self;
   assert.deepEqual(
     views.map((view) => view.leader?.name),

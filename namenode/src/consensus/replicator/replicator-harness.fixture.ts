@@ -92,14 +92,14 @@ export class ReplicatorHarness {
 
 /** Sinks that record what they are told, in order. */
 export class ResponseRecorder {
-  readonly heard: string[] = [];
+  readonly events: string[] = [];
   readonly indexes: number[] = [];
   readonly failures: Failure[] = [];
 
   sink(): ProposalSink {
     return {
       applied: (result, index) => {
-        this.heard.push(String(result));
+        this.events.push(String(result));
         this.indexes.push(index);
       },
       refused: (failure) => this.failures.push(failure),

@@ -42,9 +42,9 @@ describe('a single-member Raft group', () => {
     proposeTestCommands(harness, responses, 'a', 'b');
     while (harness.turns.run());
     assert.deepEqual(applier.commands, []);
-    assert.deepEqual(responses.heard, [], 'not written yet');
+    assert.deepEqual(responses.events, [], 'not written yet');
     disk.step();
-    assert.deepEqual(responses.heard, ['did a', 'did b']);
+    assert.deepEqual(responses.events, ['did a', 'did b']);
     assert.deepEqual(responses.indexes, [4, 5]);
     assert.equal(harness.replicator.waiting.count, 0);
     assert.equal(harness.replicator.waiting.waitingBytes, 0);
@@ -65,7 +65,7 @@ describe('a single-member Raft group', () => {
     }
     runReplicatorUntilIdle(disk, harness);
     assert.deepEqual(harness.writes, [70, 10]);
-    assert.equal(responses.heard.length, 80);
+    assert.equal(responses.events.length, 80);
   });
 
   test('a single proposal does not wait for others', () => {
@@ -75,7 +75,7 @@ describe('a single-member Raft group', () => {
     proposeTestCommands(harness, responses, 'alone');
     harness.turns.run();
     disk.step();
-    assert.deepEqual(responses.heard, ['did alone']);
+    assert.deepEqual(responses.events, ['did alone']);
   });
 
   test('when proposals never stop arriving, they are still written', () => {
@@ -89,7 +89,7 @@ describe('a single-member Raft group', () => {
     }
     runReplicatorUntilIdle(disk, harness);
     assert.deepEqual(harness.writes, [16, 24]);
-    assert.equal(responses.heard.length, 40);
+    assert.equal(responses.events.length, 40);
   });
 
   test('a restart replays the entries that the state machine has lost, in batches of limited size', () => {
@@ -163,16 +163,16 @@ describe('a single-member Raft group', () => {
     applier.congested = false;
     harness.clock.advance(1000);
     assert.deepEqual(applier.commands, ['a', 'b']);
-    assert.deepEqual(responses.heard, ['did a', 'did b']);
+    assert.deepEqual(responses.events, ['did a', 'did b']);
   });
 
   test('reads wait for everything that was committed before them, and reads of one iteration wait together', () => {
     const disk = new SimulatedDisk();
     const harness = startReplicatorHarness(disk);
     const responses = new ResponseRecorder();
-    const heard: string[] = [];
+    const outcomes: string[] = [];
     const read = (name: string): void =>
-      harness.replicator.readIndex({ readable: (index) => heard.push(`${name} at ${index}`), refused: () => {} });
+      harness.replicator.readIndex({ readable: (index) => outcomes.push(`${name} at ${index}`), refused: () => {} });
     read('first');
     runReplicatorUntilIdle(disk, harness);
     proposeTestCommands(harness, responses, 'a');
@@ -180,7 +180,7 @@ describe('a single-member Raft group', () => {
     read('second');
     read('third');
     runReplicatorUntilIdle(disk, harness);
-    assert.deepEqual(heard, ['first at 3', 'second at 4', 'third at 4']);
+    assert.deepEqual(outcomes, ['first at 3', 'second at 4', 'third at 4']);
   });
 });
 
@@ -203,7 +203,7 @@ describe('limits and failures', () => {
     runReplicatorUntilIdle(disk, harness);
     proposeTestCommands(harness, responses, 'again');
     runReplicatorUntilIdle(disk, harness);
-    assert.equal(responses.heard.length, 5);
+    assert.equal(responses.events.length, 5);
   });
 
   test('with a full disk changes are refused, reads work, and changes continue when there is space again', () => {
@@ -230,7 +230,7 @@ describe('limits and failures', () => {
     runReplicatorUntilIdle(disk, harness);
     proposeTestCommands(harness, responses, 'c');
     runReplicatorUntilIdle(disk, harness);
-    assert.deepEqual(responses.heard, ['did c'], 'the first one was applied too, but its caller was already refused');
+    assert.deepEqual(responses.events, ['did c'], 'the first one was applied too, but its caller was already refused');
     assert.deepEqual(harness.fatals, []);
   });
 
@@ -243,7 +243,7 @@ describe('limits and failures', () => {
     runReplicatorUntilIdle(disk, harness);
     assert.equal(harness.fatals.length, 1);
     assert.equal(responses.failures.length, 1);
-    assert.deepEqual(responses.heard, []);
+    assert.deepEqual(responses.events, []);
     proposeTestCommands(harness, responses, 'b');
     assert.equal(responses.failures.length, 2);
   });
@@ -255,7 +255,7 @@ describe('limits and failures', () => {
     proposeTestCommands(harness, responses, 'throw', 'after');
     runReplicatorUntilIdle(disk, harness);
     assert.match(harness.fatals[0]!.message, /state machine broke/);
-    assert.deepEqual(responses.heard, []);
+    assert.deepEqual(responses.events, []);
     assert.equal(responses.failures.length, 2);
   });
 
@@ -327,7 +327,7 @@ describe('power loss', () => {
       const harness = startReplicatorHarness(found, restarted);
       assert.equal(harness.serving, true, `stopped at ${stopAt}`);
       const commands = restarted.commands;
-      assert.ok(commands.length >= responses.heard.length, `stopped at ${stopAt}: ${commands.length} commands`);
+      assert.ok(commands.length >= responses.events.length, `stopped at ${stopAt}: ${commands.length} commands`);
       assert.deepEqual(
         commands,
         Array.from({ length: commands.length }, (_, i) => `command ${i + 1}`),
@@ -367,7 +367,7 @@ test('the replicator works end to end on a real disk', async () => {
           });
         }
       });
-      assert.equal(responses.heard.length, commands);
+      assert.equal(responses.events.length, commands);
       await new Promise<void>((resolve) => replicator.close(resolve));
     };
     const first = new RecordingApplier();

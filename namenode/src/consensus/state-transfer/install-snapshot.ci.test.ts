@@ -81,7 +81,7 @@ class Pair {
   readonly source: RaftSnapshotSource;
   readonly fetcher: RaftSnapshotFetcher;
   readonly engine: TextEngine;
-  readonly heard: (RaftSnapshotMeta | null | Error)[] = [];
+  readonly events: (RaftSnapshotMeta | null | Error)[] = [];
   /** The lowest index that the fetching member can use. */
   minIndex = INDEX;
   readonly offsets: number[] = [];
@@ -148,7 +148,7 @@ class Pair {
 
   fetch(): void {
     const { minIndex } = this;
-    this.fetcher.fetch({ minIndex, accept: ({ index }) => index >= this.minIndex }, 1, (got) => this.heard.push(got));
+    this.fetcher.fetch({ minIndex, accept: ({ index }) => index >= this.minIndex }, 1, (got) => this.events.push(got));
   }
 
   run(): void {
@@ -170,7 +170,7 @@ test('a Raft snapshot is transferred in chunks, and the snapshot used at startup
   const pair = new Pair();
   pair.fetch();
   pair.run();
-  assert.deepEqual(pair.heard, [MARK]);
+  assert.deepEqual(pair.events, [MARK]);
   for (let seed = 0; seed < 5; seed++) {
     const found = pair.disk.crash(seededRandom(seed));
     const installed = readInstalledSnapshotRecord(found, NAME);
@@ -196,11 +196,11 @@ test('after a lost connection the transfer of the same snapshot continues where 
   assert.ok((pair.fetcher.progress ?? 0) > 0.3);
   pair.clock.advance(1000);
   pair.run();
-  assert.deepEqual(pair.heard, []);
+  assert.deepEqual(pair.events, []);
   pair.broken = false;
   pair.clock.advance(1000);
   pair.run();
-  assert.deepEqual(pair.heard, [MARK]);
+  assert.deepEqual(pair.events, [MARK]);
   assert.equal(pair.sourceEngine.snapshots, 1);
   assert.equal(pair.offsets.filter((offset) => offset === 0).length, 1);
 });
@@ -215,11 +215,11 @@ test('a transfer is given up after a while, and continued at the next request', 
   pair.broken = true;
   pair.run();
   pair.clock.advance(10_000);
-  assert.deepEqual(pair.heard, [null]);
+  assert.deepEqual(pair.events, [null]);
   pair.broken = false;
   pair.fetch();
   pair.run();
-  assert.deepEqual(pair.heard, [null, MARK]);
+  assert.deepEqual(pair.events, [null, MARK]);
   assert.equal(pair.offsets.filter((offset) => offset === 0).length, 1);
 });
 
@@ -230,13 +230,13 @@ test('a transfer whose write fails while it waits to request a chunk again does 
   while (pair.offsets.length < 2) pair.sourceDisk.step();
   pair.disk.setFaults(({ kind }) => (kind === 'write' ? 'ENOSPC' : undefined));
   pair.run();
-  assert.deepEqual(pair.heard, [null]);
+  assert.deepEqual(pair.events, [null]);
   pair.disk.setFaults(undefined);
   pair.clock.advance(1000);
   assert.deepEqual(pair.offsets, [0, MAX_RAFT_SNAPSHOT_CHUNK_BYTES]);
   pair.fetch();
   pair.run();
-  assert.deepEqual(pair.heard, [null, MARK]);
+  assert.deepEqual(pair.events, [null, MARK]);
 });
 
 for (const [side, maxCopies, source] of [
@@ -247,8 +247,8 @@ for (const [side, maxCopies, source] of [
     const pair = new Pair();
     let fetches = 0;
     const keepFetching = (seconds: number): void => {
-      for (let i = 0; i < 10 * seconds && !pair.heard.at(-1); i++) {
-        if (pair.heard.length === fetches) {
+      for (let i = 0; i < 10 * seconds && !pair.events.at(-1); i++) {
+        if (pair.events.length === fetches) {
           fetches++;
           pair.fetch();
         }
@@ -262,7 +262,7 @@ for (const [side, maxCopies, source] of [
     assert.ok(pair.sourceEngine.snapshots <= maxCopies);
     pair[side].shortage = undefined;
     keepFetching(60);
-    assert.deepEqual([pair.heard.at(-1), pair.fetcher.obstacle], [MARK, undefined]);
+    assert.deepEqual([pair.events.at(-1), pair.fetcher.obstacle], [MARK, undefined]);
   });
 }
 
@@ -271,10 +271,10 @@ test('a damaged chunk is requested again', () => {
   pair.flip = MAX_RAFT_SNAPSHOT_CHUNK_BYTES;
   pair.fetch();
   pair.run();
-  assert.deepEqual(pair.heard, []);
+  assert.deepEqual(pair.events, []);
   pair.clock.advance(300);
   pair.run();
-  assert.deepEqual(pair.heard, [MARK]);
+  assert.deepEqual(pair.events, [MARK]);
   assert.ok(pair.content(readInstalledSnapshotRecord(pair.disk, NAME)!.name).equals(STATE));
 });
 
@@ -303,7 +303,7 @@ test('a restart does not use a Raft snapshot that became obsolete during its tra
   }
   pair.minIndex = (INDEX + 1) as LogIndex;
   pair.run();
-  assert.deepEqual(pair.heard, [null]);
+  assert.deepEqual(pair.events, [null]);
   assert.equal(readInstalledSnapshotRecord(pair.disk, NAME), undefined);
   const states = pair.disk.list(NAME).filter((name) => name.startsWith('state-'));
   for (const name of states) assert.deepEqual(pair.disk.list(`${NAME}/${name}`), [], 'it is removed');
@@ -314,16 +314,16 @@ test('the node stops if it cannot tell whether a restart would use the old state
   pair.disk.setFaults(({ kind }) => (kind === 'rename' ? 'EIO' : undefined));
   pair.fetch();
   pair.run();
-  assert.match(String(pair.heard), /EIO/);
+  assert.match(String(pair.events), /EIO/);
 });
 
 test('the log keeps its entries once a snapshot is started, and a request for newer ones gets another snapshot', () => {
   const pair = new Pair();
   const { source, sourceEngine } = pair;
-  const heard: string[] = [];
+  const events: string[] = [];
   const request = (index: number): void =>
     source.offer(index as LogIndex, (result) =>
-      heard.push(result instanceof Failure ? result.message : `${index} gets ${result.mark.index}`),
+      events.push(result instanceof Failure ? result.message : `${index} gets ${result.mark.index}`),
     );
   request(40);
   assert.deepEqual([pair.pins, sourceEngine.snapshots], [1, 1]);
@@ -332,7 +332,7 @@ test('the log keeps its entries once a snapshot is started, and a request for ne
   request(45);
   request(60);
   pair.run();
-  assert.deepEqual(heard, ['40 gets 42', '41 gets 42', '45 gets 50', 'Entry 60 is not in this state yet']);
+  assert.deepEqual(events, ['40 gets 42', '41 gets 42', '45 gets 50', 'Entry 60 is not in this state yet']);
   assert.deepEqual([pair.pins, sourceEngine.snapshots], [2, 2]);
   source.close();
   assert.equal(pair.pins, 0);
@@ -357,7 +357,7 @@ test('after power loss at any operation a start uses either no fetched snapshot 
       const installed = readInstalledSnapshotRecord(found, NAME);
       outcomes.add(installed !== undefined);
       if (installed !== undefined) assert.ok(pair.content(installed.name, found).equals(STATE));
-      else assert.ok(!stopped || pair.heard[0] === undefined || pair.heard[0] === null);
+      else assert.ok(!stopped || pair.events[0] === undefined || pair.events[0] === null);
     }
   }
   assert.deepEqual([...outcomes].sort(), [false, true]);
@@ -368,5 +368,5 @@ test('a source that needs long to copy its store causes no warning', () => {
   pair.offerTimesOut = true;
   pair.fetch();
   pair.clock.advance(120_000);
-  assert.deepEqual([pair.heard, pair.warnings], [[null], []]);
+  assert.deepEqual([pair.events, pair.warnings], [[null], []]);
 });

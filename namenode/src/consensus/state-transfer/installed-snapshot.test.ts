@@ -16,16 +16,16 @@ const FIRST: InstalledSnapshotRecord = {
 };
 
 function written(disk: SimulatedDisk, installed: InstalledSnapshotRecord): Error | null | undefined {
-  let heard: Error | null | undefined;
+  let outcome: Error | null | undefined;
   prepareInstalledSnapshotRecord(disk, '/name', installed, (error) => {
-    heard = error;
+    outcome = error;
     if (error !== null) return;
     commitInstalledSnapshotRecord(disk, '/name', (failed) => {
-      heard = failed;
+      outcome = failed;
     });
   });
   disk.runAll();
-  return heard;
+  return outcome;
 }
 
 test('the record of the installed snapshot is preserved when a full disk prevents writing a new one', () => {

@@ -33,38 +33,38 @@ function withEntries(first: number, last: number, term: number): SimulatedDisk {
   return disk;
 }
 
-function goOn(disk: SimulatedDisk): boolean | Error | undefined {
-  let heard: boolean | Error | undefined;
+function recover(disk: SimulatedDisk): boolean | Error | undefined {
+  let outcome: boolean | Error | undefined;
   recoverInstalledSnapshot(MARK, options(disk), (result) => {
-    heard = result;
+    outcome = result;
   });
   disk.runAll();
-  return heard;
+  return outcome;
 }
 
 test('a journal that does not reach the installed state restarts after it, and only once', () => {
   const disk = withEntries(1, 10, 3);
-  assert.equal(goOn(disk), true);
+  assert.equal(recover(disk), true);
   const { firstIndex, lastIndex, owner, hardState } = open(disk);
   assert.deepEqual([firstIndex, lastIndex, owner], [51, 50, 2]);
   assert.deepEqual([hardState.term, hardState.vote], [4, 3]);
   const operations = disk.operationCount;
-  assert.equal(goOn(disk), true);
+  assert.equal(recover(disk), true);
   assert.ok(disk.operationCount - operations < 4, 'nothing is written again');
 });
 
 test('entries that conflict with the installed state are removed', () => {
   const disk = withEntries(1, 60, 3);
-  assert.equal(goOn(disk), true);
+  assert.equal(recover(disk), true);
   assert.equal(open(disk).lastIndex, 50);
 });
 
 test('a journal that continues from the installed state is not changed', () => {
   const disk = withEntries(1, 60, 4);
-  assert.equal(goOn(disk), true);
+  assert.equal(recover(disk), true);
   assert.equal(open(disk).lastIndex, 60);
 });
 
 test('without a journal, recovery cannot tell which member an installed snapshot belongs to', () => {
-  assert.equal(goOn(new SimulatedDisk()), false);
+  assert.equal(recover(new SimulatedDisk()), false);
 });

@@ -191,10 +191,10 @@ test('metrics, health and the active role are served, and other paths are not fo
   assert.equal((await request('/nothing')).response.status, 404);
   assert.equal((await request('/jmx?get=%zz')).response.status, 200);
 
-  const ill = await open(t, { fault: 'The disk of the journal has not responded for 12 s' });
-  const told = await ill('/health');
-  assert.equal(told.response.status, 503);
-  assert.equal(JSON.parse(told.text).fault, 'The disk of the journal has not responded for 12 s');
+  const getFromFaulty = await open(t, { fault: 'The disk of the journal has not responded for 12 s' });
+  const reply = await getFromFaulty('/health');
+  assert.equal(reply.response.status, 503);
+  assert.equal(JSON.parse(reply.text).fault, 'The disk of the journal has not responded for 12 s');
 
   const standby = await open(t, { role: 'standby', filesystem: undefined });
   assert.equal((await standby('/health')).response.status, 503);

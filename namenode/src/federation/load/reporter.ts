@@ -65,7 +65,7 @@ class Rate {
 /** Measures the load of one namenode. There is no timer: a period ends when the controller requests a report. */
 export class NamenodeLoadReporter {
   /** The loads that the controller last sent, and their arrival time on the monotonic clock. */
-  heard: { readonly atMs: number; readonly nameservices: readonly RfsNameserviceLoadProto[] } | undefined;
+  lastResponse: { readonly atMs: number; readonly nameservices: readonly RfsNameserviceLoadProto[] } | undefined;
   private readonly deps: NamenodeLoadReporterDeps;
   private readonly popularity = new PathLoadTracker();
   private readonly rates = { calls: new Rate(), changes: new Rate(), busyMs: new Rate() };
@@ -88,9 +88,9 @@ export class NamenodeLoadReporter {
     const { machine, group, clock, host, clusterId, callCount } = this.deps;
     const { federation } = machine;
     const nowMs = clock.monotonicMs();
-    const elapsedMs = nowMs - (this.heard?.atMs ?? nowMs);
+    const elapsedMs = nowMs - (this.lastResponse?.atMs ?? nowMs);
     const decay = exponentialDecayOver(elapsedMs, halfLifeMs);
-    this.heard = { atMs: nowMs, nameservices };
+    this.lastResponse = { atMs: nowMs, nameservices };
     if (elapsedMs > MAX_PAUSE_MS) this.deadSince.clear();
     this.popularity.decay(decay);
     const changes = this.rates.changes.update(machine.appliedIndex, decay);

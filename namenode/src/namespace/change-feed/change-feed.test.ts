@@ -27,7 +27,7 @@ function eventsOf({ machine: { tree } }: NamespaceHarness, from = 1): ChangeFeed
 }
 
 /** Index, kind, path and destination of each event. */
-function told(harness: NamespaceHarness, from?: number): string[] {
+function eventLines(harness: NamespaceHarness, from?: number): string[] {
   return eventsOf(harness, from).map(({ index, kind, path, details: { destination } }) =>
     [index, KINDS.get(kind), path, destination].filter((fact) => fact !== undefined).join(' '),
   );
@@ -60,7 +60,7 @@ describe('the feed of changes', () => {
     write(harness, '/c/f');
     harness.run('root', CommandKind.RENAME2, { source: '/c/f', destination: '/l2' });
     harness.run('root', CommandKind.DELETE, { path: '/c', recursive: true });
-    const lines = told(harness, start).map((line) => line.replace(/^\d+ /, ''));
+    const lines = eventLines(harness, start).map((line) => line.replace(/^\d+ /, ''));
     assert.deepEqual(lines, [
       'mkdir /a',
       'mkdir /a/b',
@@ -129,7 +129,7 @@ describe('the feed of changes', () => {
     make(1000);
     const oldest = oldestEventLogIndex(harness.machine.tree) as number;
     assert.ok(oldest > 500 && oldest < 900, `the oldest is ${oldest}`);
-    const kept = told(harness).filter((line) => line.endsWith('x'));
+    const kept = eventLines(harness).filter((line) => line.endsWith('x'));
     assert.deepEqual(
       kept.map((line) => line.replace(/^\d+ /, '')),
       made.slice(-kept.length),

@@ -46,7 +46,7 @@ function checkHistory(seed: number): void {
       }
       if (random.below(restartsOneIn) === 0) harness.restart();
     }
-    assert.deepEqual(harness.told, first.harness.told);
+    assert.deepEqual(harness.blockEvents, first.harness.blockEvents);
   }
 }
 

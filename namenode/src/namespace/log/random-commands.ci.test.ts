@@ -82,7 +82,7 @@ function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): v
       for (const cut of [[1], some]) {
         const other = otherReplica(first.harness, cut);
         assert.deepEqual(other.responses.slice(-commands.length), first.responses);
-        assert.deepEqual(other.harness.told, first.harness.told);
+        assert.deepEqual(other.harness.blockEvents, first.harness.blockEvents);
         if (computeStoreDigest(other.harness.store) === computeStoreDigest(first.harness.store)) continue;
         assert.deepEqual(other.harness.rows(), first.harness.rows());
         assert.fail('the states differ in their numbers');
@@ -147,7 +147,7 @@ test('a cache miss at any read of a batch leaves no side effect, also in the ret
   store.readsLeft = Number.POSITIVE_INFINITY;
   assert.ok(misses > log.length, `${misses} misses`);
   assert.deepEqual(responses.slice(-commands.length), first.responses);
-  assert.deepEqual(other.told, first.harness.told);
+  assert.deepEqual(other.blockEvents, first.harness.blockEvents);
   assert.equal(computeStoreDigest(store), computeStoreDigest(first.harness.store));
   assert.equal(other.machine.retryEntries, first.harness.machine.retryEntries);
 });

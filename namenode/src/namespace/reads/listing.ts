@@ -60,13 +60,13 @@ export function listEntries(
 ): Listing {
   const entries: FileStatus[] = [];
   let budget = blockBudget;
-  let more = false;
+  let hasMore = false;
   tree.store.range(
     directoryScanStartKey(tree.keys, directory.id, after),
     tree.keys.to(TablePrefix.ENTRIES, directory.id),
     (key, value) => {
       if (entries.length >= limit || budget <= 0) {
-        more = true;
+        hasMore = true;
         return false;
       }
       const name = entryNameInRowKey(key);
@@ -76,7 +76,7 @@ export function listEntries(
       return true;
     },
   );
-  if (!more) return { entries, remaining: 0 };
+  if (!hasMore) return { entries, remaining: 0 };
   return { entries, remaining: after === '' ? directory.childCount - entries.length : 1 };
 }
 

@@ -8,14 +8,14 @@ import { TreeWalk } from './tree-walk.js';
 
 function walk({ machine: { tree } }: NamespaceHarness, user: TestUserName = 'root', budget = 100): string[] {
   const seen: string[] = [];
-  const look = new TreeWalk(tree, testCallerOf(user), tree.root() as Inode, '/', () => {
-    const path = look.bytes.toString('utf8', 0, look.end);
-    const above = look.parent === '/' ? '' : look.parent;
-    if (path !== '/') assert.equal(path, `${above}/${look.bytes.toString('utf8', look.nameAt, look.end)}`);
-    assert.equal(look.depth, path.split('/').filter((name) => name !== '').length);
+  const treeWalk = new TreeWalk(tree, testCallerOf(user), tree.root() as Inode, '/', () => {
+    const path = treeWalk.bytes.toString('utf8', 0, treeWalk.end);
+    const above = treeWalk.parent === '/' ? '' : treeWalk.parent;
+    if (path !== '/') assert.equal(path, `${above}/${treeWalk.bytes.toString('utf8', treeWalk.nameAt, treeWalk.end)}`);
+    assert.equal(treeWalk.depth, path.split('/').filter((name) => name !== '').length);
     seen.push(path);
   });
-  while (!look.step(budget));
+  while (!treeWalk.step(budget));
   return seen;
 }
 
@@ -65,7 +65,9 @@ test('the effective storage policy is that of the nearest directory with one', (
   harness.run('root', CommandKind.SET_STORAGE_POLICY, { path: '/cold/a/b', policyId: 12 });
   const { tree } = harness.machine;
   const policies: number[] = [];
-  const look = new TreeWalk(tree, testCallerOf('root'), tree.root() as Inode, '/', () => policies.push(look.policy));
-  while (!look.step(100));
+  const treeWalk = new TreeWalk(tree, testCallerOf('root'), tree.root() as Inode, '/', () =>
+    policies.push(treeWalk.policy),
+  );
+  while (!treeWalk.step(100));
   assert.deepEqual(policies, [0, 2, 2, 12, 0]);
 });

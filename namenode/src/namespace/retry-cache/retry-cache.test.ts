@@ -110,15 +110,15 @@ describe('the retry cache', () => {
     const call = { clientId, callId: 7 };
     const file = { ...created, path: '/f' };
     harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755 });
-    const isResponsive = (): unknown[] => [
+    const responses = (): unknown[] => [
       harness.run('alice', CommandKind.DELETE, { path: '/d', recursive: true }, call),
       (harness.run('alice', CommandKind.CREATE, file, call) as FileStatus).id,
       harness.run('alice', CommandKind.RENAME, { source: '/f', destination: '/g' }, call),
     ];
-    const first = isResponsive();
+    const first = responses();
     assert.deepEqual(first, [true, 16387, true]);
     harness.restart();
-    assert.deepEqual(isResponsive(), first);
+    assert.deepEqual(responses(), first);
   });
 
   test('the retry cache keeps every response for ten minutes, even if there are many', () => {

@@ -9,17 +9,19 @@ const FILE = { mode: 0o644, clientName: 'c', flags: 3, createParent: true, repli
 /** 7,680 characters */
 const LONG = `/${'d'.repeat(255)}`.repeat(30);
 
-const textOf = (result: unknown): string => (isFailure(result) ? `${result.code}: ${result.message}` : 'done');
+const formatOutcome = (result: unknown): string => (isFailure(result) ? `${result.code}: ${result.message}` : 'done');
 
 function start() {
   const harness = NamespaceHarness.made();
   const run: NamespaceHarness['run'] = (user, kind, message) => harness.run(user, kind, message);
   return {
     harness,
-    mkdirs: (path: string) => textOf(run('alice', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true })),
-    create: (path: string) => textOf(run('alice', CommandKind.CREATE, { ...FILE, path })),
-    rename: (source: string, destination: string) => textOf(run('alice', CommandKind.RENAME2, { source, destination })),
-    remove: (path: string) => textOf(run('alice', CommandKind.DELETE, { path, recursive: true })),
+    mkdirs: (path: string) =>
+      formatOutcome(run('alice', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true })),
+    create: (path: string) => formatOutcome(run('alice', CommandKind.CREATE, { ...FILE, path })),
+    rename: (source: string, destination: string) =>
+      formatOutcome(run('alice', CommandKind.RENAME2, { source, destination })),
+    remove: (path: string) => formatOutcome(run('alice', CommandKind.DELETE, { path, recursive: true })),
     idOf: (path: string) => (getFileInfo(harness.machine.tree, testCallerOf('root'), path) as { id: number }).id,
   };
 }
@@ -39,7 +41,7 @@ describe('a path is checked after it is resolved', () => {
     const { harness, mkdirs, create, rename, idOf } = start();
     mkdirs('/user/eve/file');
     const eve = `/.reserved/.inodes/${idOf('/user')}/eve`;
-    const link = textOf(harness.run('alice', CommandKind.CREATE_SYMLINK, { path: `${eve}/..`, target: '/' }));
+    const link = formatOutcome(harness.run('alice', CommandKind.CREATE_SYMLINK, { path: `${eve}/..`, target: '/' }));
     const made = [mkdirs(`${eve}/..`), mkdirs(`${eve}/../x`), mkdirs(`${eve}/.`), create(`${eve}/..`), link];
     for (const text of [...made, rename('/user/eve/file', `${eve}/..`)]) assert.match(text, /^InvalidPathException/);
   });
@@ -126,7 +128,7 @@ describe('limits on names', () => {
       harness.run('bob', CommandKind.MKDIRS, { path: '/d', mode: 0o755 }),
       harness.run('bob', CommandKind.CREATE, { ...FILE, path: '/f' }),
     ];
-    for (const result of refused) assert.match(textOf(result), /limit of 262144 owners and groups/);
+    for (const result of refused) assert.match(formatOutcome(result), /limit of 262144 owners and groups/);
     assert.equal(create('/g'), 'done');
   });
 
@@ -152,7 +154,7 @@ describe('extended attributes', () => {
     assert.equal(count, 65);
     const wanted = new Array(100).fill({ namespace: 0, name: 'a0' });
     assert.match(
-      textOf(getXAttrs(harness.machine.tree, testCallerOf('alice'), '/f', wanted)),
+      formatOutcome(getXAttrs(harness.machine.tree, testCallerOf('alice'), '/f', wanted)),
       /larger than 2097152 bytes/,
     );
   });

@@ -23,7 +23,7 @@ import { listEntryNames } from '../reads/listing.fixture.js';
 const root = testCallerOf('root');
 const TARGETS = [{ datanodeUuid: 'dn', storageId: 'DS' }];
 /** Snapshots do not keep this information: which files are open, and which directories are snapshottable. */
-const FLEETING = InodeFlag.UNDER_CONSTRUCTION | InodeFlag.SNAPSHOTTABLE | InodeFlag.MOVED;
+const TRANSIENT_FLAGS = InodeFlag.UNDER_CONSTRUCTION | InodeFlag.SNAPSHOTTABLE | InodeFlag.MOVED;
 
 const path = fc
   .array(fc.constantFrom('a', 'b', 'c'), { minLength: 1, maxLength: 3 })
@@ -208,7 +208,7 @@ export function dumpSubtree(live: InodeTree, at: string, copy: string[] = [], re
   const { name: _name, flags, ...rest } = status;
   // The directory of a snapshot has the snapshot's name, and the time of its last renaming.
   const shown = relative === '' ? { ...rest, mtimeMs: 0 } : rest;
-  copy.push(`${relative} ${JSON.stringify({ ...shown, flags: flags & ~FLEETING })}`);
+  copy.push(`${relative} ${JSON.stringify({ ...shown, flags: flags & ~TRANSIENT_FLAGS })}`);
   const xattrs = getXAttrs(tree, root, at, []) as readonly XAttr[];
   copy.push(`  ${JSON.stringify([getAclStatus(tree, root, at), xattrs.map(({ value }) => value[0])])}`);
   if (status.kind === 2) {

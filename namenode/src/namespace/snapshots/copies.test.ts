@@ -113,7 +113,7 @@ describe('snapshots compared with complete copies', () => {
         ]);
         assert.deepEqual([...mapped.keys()].sort(), [...wanted].sort(), 'blocks for the block map');
         assert.equal(harness.machine.state.blockCount, wanted.size);
-        const removed = harness.told
+        const removed = harness.blockEvents
           .filter((event) => event.startsWith('removed'))
           .map((event) => Number(event.split(' ')[1]));
         assert.equal(new Set(removed).size, removed.length, 'a block was removed twice');
@@ -139,7 +139,7 @@ describe('snapshots compared with complete copies', () => {
           if (at % 3 === 0) again.restart();
         }
         if (computeStoreDigest(again.store) !== hash) assert.deepEqual(again.rows(), harness.rows());
-        assert.deepEqual(again.told, harness.told);
+        assert.deepEqual(again.blockEvents, harness.blockEvents);
         while (harness.run('root', CommandKind.PURGE, { limit: 3 }) !== 0);
         assert.deepEqual(
           [...rowsOf(harness, TablePrefix.VERSIONS), ...rowsOf(harness, TablePrefix.VERSIONS_BY_SNAPSHOT)],
@@ -169,7 +169,7 @@ test('a block that was sent but not complete yet when its file was deleted is co
   runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 's' });
 
   runSnapshotTestStep(harness, { op: 'delete', path: '/a/b' });
-  assert.equal(harness.told.at(-1), `completed ${id} ${stamp} 60`);
+  assert.equal(harness.blockEvents.at(-1), `completed ${id} ${stamp} 60`);
   harness.restart();
   assert.equal(findSnapshotOnlyBlock(harness.store, new RowKeyBuilder(), id)?.state, StoredBlockState.COMPLETE);
 });
@@ -232,7 +232,7 @@ test('deleting an older snapshot does not free a block that a newer one has in a
   runSnapshotTestStep(harness, { op: 'continue', path: '/a/c', close: true });
   runSnapshotTestStep(harness, { op: 'snapshot', path: '/a', name: 't' });
   runSnapshotTestStep(harness, { op: 'delete', path: '/a/c' });
-  const removed = (): number => harness.told.filter((event) => event.startsWith('removed')).length;
+  const removed = (): number => harness.blockEvents.filter((event) => event.startsWith('removed')).length;
   runSnapshotTestStep(harness, { op: 'unsnapshot', path: '/a', name: 's' });
   assert.equal(removed(), 0);
   runSnapshotTestStep(harness, { op: 'unsnapshot', path: '/a', name: 't' });

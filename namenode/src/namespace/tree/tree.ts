@@ -240,7 +240,7 @@ export class InodeTree {
   trim(): void {
     let excess = this.directories.size - this.maxDirectories;
     if (excess <= 0) return;
-    for (let maxExamined = excess * 4 + 64; excess > 0 && maxExamined > 0; maxExamined--) {
+    for (let remainingSteps = excess * 4 + 64; excess > 0 && remainingSteps > 0; remainingSteps--) {
       this.hand = this.hand + 1 < this.clock.length ? this.hand + 1 : 0;
       const directory = this.clock[this.hand];
       if (directory === undefined) continue;

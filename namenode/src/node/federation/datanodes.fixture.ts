@@ -37,7 +37,7 @@ export class FederatedTestDatanode {
 
   store(block: BlockRef): void {
     this.replicas.set(block.id, block);
-    this.tell(block, 'RECEIVED');
+    this.reportReplica(block, 'RECEIVED');
   }
 
   /** Sends a full report to one namenode. */
@@ -61,7 +61,7 @@ export class FederatedTestDatanode {
       }
       node.blocks.datanodeHandler.cacheReport(this.uuid, [...this.cached]);
       for (const block of commands.flatMap((command) => (command.kind === 'invalidate' ? command.blocks : []))) {
-        if (this.replicas.delete(block.id)) this.tell(block, 'DELETED');
+        if (this.replicas.delete(block.id)) this.reportReplica(block, 'DELETED');
       }
       if (wantsReport) this.report(node);
       this.answerChecks(node);
@@ -80,7 +80,7 @@ export class FederatedTestDatanode {
     );
   }
 
-  private tell(block: BlockRef, status: IncrementalReportEntry['status']): void {
+  private reportReplica(block: BlockRef, status: IncrementalReportEntry['status']): void {
     const entry = { block, status, deleteHint: '', fingerprint: undefined, verified: false };
     for (const [{ blocks, cluster }, { storage }] of this.links)
       blocks.datanodeHandler.incrementalReport(this.uuid, storage, [entry], cluster.clock.monotonicMs());

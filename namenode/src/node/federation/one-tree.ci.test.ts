@@ -8,7 +8,7 @@ import { computeStoreDigest } from '../../store/index.js';
 import { type TestCallResponse, type TestGroupNamenode, TestNamenodeGroup } from '../group.fixture.js';
 import { TestFederation } from './federation.fixture.js';
 
-type Ask = (method: ClientMethod, request: object, user?: string) => TestCallResponse<unknown>;
+type CallFunction = (method: ClientMethod, request: object, user?: string) => TestCallResponse<unknown>;
 
 /** Only a federation refuses these. */
 const UNSUPPORTED = /not supported across nameservices/;
@@ -44,7 +44,7 @@ function randomCall(random: Random): [ClientMethod, object] {
 }
 
 /** Everything about a tree that does not depend on ids and times. */
-function describe(request: Ask, path: string): unknown {
+function describe(request: CallFunction, path: string): unknown {
   const { dirList } = request('getListing', { src: path, startAfter: new Uint8Array(0), needLocation: false })
     .response as never as {
     dirList: { partialListing: Record<string, unknown>[] };
@@ -77,8 +77,9 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 4); seed++) {
     const random = seededRandom(seed);
     const federation = new TestFederation(3);
     const single = new TestNamenodeGroup();
-    const askAll: Ask = (method, request, user = 'root') => federation.call(method, request as never, { user });
-    const askOne: Ask = (method, request, user = 'root') =>
+    const callFederation: CallFunction = (method, request, user = 'root') =>
+      federation.call(method, request as never, { user });
+    const callSingle: CallFunction = (method, request, user = 'root') =>
       (single.leader as TestGroupNamenode).call(method, request as never, { user });
     for (let step = 1; step <= 400; step++) {
       const [method, request] = randomCall(random);
@@ -87,18 +88,18 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 4); seed++) {
         federation.request(path, (['ns1', 'ns2', 'ns3', 'merge', 'spread'] as const)[random.below(5)] ?? 'merge');
       }
       const user = random.below(3) === 0 ? 'alice' : 'root';
-      const got = askAll(method, request, user);
+      const got = callFederation(method, request, user);
       if (UNSUPPORTED.test(got.refusal?.message ?? '')) continue;
-      const wanted = askOne(method, request, user);
+      const wanted = callSingle(method, request, user);
       const outcome = ({ response, refusal }: TestCallResponse<unknown>) =>
         refusal !== undefined || (response as { result?: boolean }).result === false;
       assert.equal(outcome(got), outcome(wanted), `${user} ${method} ${JSON.stringify([request, got, wanted])}`);
-      if (step % 100 === 0) assert.deepEqual(describe(askAll, '/'), describe(askOne, '/'));
+      if (step % 100 === 0) assert.deepEqual(describe(callFederation, '/'), describe(callSingle, '/'));
     }
     federation.settle();
     federation.move('/', 'merge');
     federation.settle();
-    assert.deepEqual(describe(askAll, '/'), describe(askOne, '/'));
+    assert.deepEqual(describe(callFederation, '/'), describe(callSingle, '/'));
     assert.equal(federation.table.shared.size, 1);
     for (const { nodes } of federation.groups) {
       assert.equal(new Set(nodes.map(({ machine }) => computeStoreDigest(machine.snapshot()))).size, 1);
@@ -118,16 +119,20 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 2); seed++) {
     const random = seededRandom(seed);
     const federation = new TestFederation(3);
     const single = new TestNamenodeGroup();
-    const askAll: Ask = (method, request) => federation.call(method, request as never);
-    const askOne: Ask = (method, request) => {
+    const callFederation: CallFunction = (method, request) => federation.call(method, request as never);
+    const callSingle: CallFunction = (method, request) => {
       const response = (single.leader as TestGroupNamenode).call(method, request as never, { user: 'root' });
       single.clock.advance(1);
       return response;
     };
     const both = (method: ClientMethod, request: object): void => {
-      const { refusal } = askAll(method, request);
+      const { refusal } = callFederation(method, request);
       if (!UNSUPPORTED.test(refusal?.message ?? ''))
-        assert.equal(refusal?.code, askOne(method, request).refusal?.code, JSON.stringify([method, request, refusal]));
+        assert.equal(
+          refusal?.code,
+          callSingle(method, request).refusal?.code,
+          JSON.stringify([method, request, refusal]),
+        );
     };
     const tops = ['/a', '/b', '/c'];
     const one = (values: readonly string[]): string => values[random.below(values.length)] as string;
@@ -137,7 +142,7 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 2); seed++) {
       federation.move(src, `ns${at + 1}`);
       both('allowSnapshot', { snapshotRoot: src });
     }
-    const view = (request: Ask, snapshotRoot: string, fromSnapshot: string): unknown => {
+    const view = (request: CallFunction, snapshotRoot: string, fromSnapshot: string): unknown => {
       const diff = request('getSnapshotDiffReport', { snapshotRoot, fromSnapshot, toSnapshot: '' }).response;
       const { usage } = request('getQuotaUsage', { path: snapshotRoot }).response as { usage: unknown };
       return [usage, diff && [changesIn(diff), describe(request, `${snapshotRoot}/.snapshot/${fromSnapshot}`)]];
@@ -155,7 +160,7 @@ for (let seed = 1; seed <= Number(process.env.SEEDS ?? 2); seed++) {
       federation.settle();
       single.clock.advance(1000);
       const { snapshotRoot, snapshotName } = snapshot;
-      assert.deepEqual(view(askAll, snapshotRoot, snapshotName), view(askOne, snapshotRoot, snapshotName));
+      assert.deepEqual(view(callFederation, snapshotRoot, snapshotName), view(callSingle, snapshotRoot, snapshotName));
     }
   });
 }

@@ -7,7 +7,7 @@ import { FederatedTestCluster } from './datanodes.fixture.js';
 const TRASH = '/user/alice/.Trash';
 
 /** ns2 owns /d. The homes are in the root group. */
-class Office extends FederatedTestCluster {
+class TrashTestCluster extends FederatedTestCluster {
   constructor() {
     super(true, { ...TEST_SERVICE_CONFIG, maxXAttrBytes: 16_384 });
     for (const username of ['alice', 'bob']) {
@@ -47,138 +47,141 @@ class Office extends FederatedTestCluster {
 }
 
 test('an entry that is in no snapshot moves to a trash in another nameservice without a new mount point', () => {
-  const office = new Office();
-  office.snapshot('/d');
-  office.write('/d/new');
-  office.mkdirs('/d/dir/below');
-  for (const path of ['/d/new', '/d/dir']) assert.equal(office.trash(path), undefined);
-  assert.deepEqual(office.names(`${TRASH}/Current/d`), ['dir', 'new']);
-  assert.deepEqual([office.names('/d'), office.names('/d/.snapshot/s'), office.table.shared.size], [[], [], 2]);
+  const cluster = new TrashTestCluster();
+  cluster.snapshot('/d');
+  cluster.write('/d/new');
+  cluster.mkdirs('/d/dir/below');
+  for (const path of ['/d/new', '/d/dir']) assert.equal(cluster.trash(path), undefined);
+  assert.deepEqual(cluster.names(`${TRASH}/Current/d`), ['dir', 'new']);
+  assert.deepEqual([cluster.names('/d'), cluster.names('/d/.snapshot/s'), cluster.table.shared.size], [[], [], 2]);
 });
 
 test('a snapshot of the trash does not show what arrives later, and keeps what it has seen', () => {
-  const office = new Office();
-  const block = office.write('/d/old');
-  office.mkdirs('/d/dir/below');
-  office.mkdirs(`${TRASH}/Current/d`, 'alice');
+  const cluster = new TrashTestCluster();
+  const block = cluster.write('/d/old');
+  cluster.mkdirs('/d/dir/below');
+  cluster.mkdirs(`${TRASH}/Current/d`, 'alice');
   // This raises the counter of the root group, so that the ids of the others look older than the snapshot.
-  office.mkdirs('/d/first');
-  assert.equal(office.trash('/d/first'), undefined);
-  office.snapshot('/user/alice');
-  for (const path of ['/d/old', '/d/dir']) assert.equal(office.trash(path), undefined);
-  const seen = (snapshot: string) => office.names(`/user/alice/.snapshot/${snapshot}/.Trash/Current/d`);
+  cluster.mkdirs('/d/first');
+  assert.equal(cluster.trash('/d/first'), undefined);
+  cluster.snapshot('/user/alice');
+  for (const path of ['/d/old', '/d/dir']) assert.equal(cluster.trash(path), undefined);
+  const seen = (snapshot: string) => cluster.names(`/user/alice/.snapshot/${snapshot}/.Trash/Current/d`);
   assert.deepEqual(seen('s'), ['first']);
   const diff = { snapshotRoot: '/user/alice', fromSnapshot: 's', toSnapshot: '' };
-  const changes = office.must('getSnapshotDiffReport', diff).diffReport.diffReportEntries;
+  const changes = cluster.must('getSnapshotDiffReport', diff).diffReport.diffReportEntries;
   assert.deepEqual(
     changes.map(({ modificationLabel, fullpath }) => `${modificationLabel} ${Buffer.from(fullpath)}`),
     ['M .Trash/Current/d', '+ .Trash/Current/d/dir', '+ .Trash/Current/d/old'],
   );
-  assert.ok(office.must('rename', { src: `${TRASH}/Current/d/dir`, dst: '/d/dir' }).result);
-  office.snapshot('/user/alice', 't');
-  office.must('delete', { src: TRASH, recursive: true });
-  office.report();
-  assert.deepEqual([seen('s'), seen('t'), office.datanode.replicas.has(block.id)], [['first'], ['first', 'old'], true]);
-  office.must('deleteSnapshot', { snapshotRoot: '/user/alice', snapshotName: 't' });
-  office.until(() => office.datanode.replicas.size === 0);
+  assert.ok(cluster.must('rename', { src: `${TRASH}/Current/d/dir`, dst: '/d/dir' }).result);
+  cluster.snapshot('/user/alice', 't');
+  cluster.must('delete', { src: TRASH, recursive: true });
+  cluster.report();
+  assert.deepEqual(
+    [seen('s'), seen('t'), cluster.datanode.replicas.has(block.id)],
+    [['first'], ['first', 'old'], true],
+  );
+  cluster.must('deleteSnapshot', { snapshotRoot: '/user/alice', snapshotName: 't' });
+  cluster.until(() => cluster.datanode.replicas.size === 0);
 });
 
 test("trashing a snapshotted entry moves the trash to the entry's nameservice until the trash is emptied", () => {
-  const office = new Office();
-  const block = office.write('/d/file');
-  office.mkdirs('/d/a/b');
-  office.snapshot('/d');
-  for (const path of ['/d/a/b', '/d/file']) assert.equal(office.trash(path), undefined);
-  assert.deepEqual(office.names(`${TRASH}/Current/d`), ['a', 'file']);
-  assert.equal(office.table.table.moves.filter(({ user }) => user === 'alice').length, 1);
-  office.must('rename2', { src: `${TRASH}/Current`, dst: `${TRASH}/checkpoint`, overwriteDest: false });
-  assert.ok(office.must('rename', { src: `${TRASH}/checkpoint/d/a/b`, dst: '/d/a/b' }).result);
-  office.must('delete', { src: `${TRASH}/checkpoint`, recursive: true });
-  office.until(() => office.table.shared.size === 2);
-  office.report();
-  assert.deepEqual([office.names('/d/.snapshot/s'), office.datanode.replicas.has(block.id)], [['a', 'file'], true]);
+  const cluster = new TrashTestCluster();
+  const block = cluster.write('/d/file');
+  cluster.mkdirs('/d/a/b');
+  cluster.snapshot('/d');
+  for (const path of ['/d/a/b', '/d/file']) assert.equal(cluster.trash(path), undefined);
+  assert.deepEqual(cluster.names(`${TRASH}/Current/d`), ['a', 'file']);
+  assert.equal(cluster.table.table.moves.filter(({ user }) => user === 'alice').length, 1);
+  cluster.must('rename2', { src: `${TRASH}/Current`, dst: `${TRASH}/checkpoint`, overwriteDest: false });
+  assert.ok(cluster.must('rename', { src: `${TRASH}/checkpoint/d/a/b`, dst: '/d/a/b' }).result);
+  cluster.must('delete', { src: `${TRASH}/checkpoint`, recursive: true });
+  cluster.until(() => cluster.table.shared.size === 2);
+  cluster.report();
+  assert.deepEqual([cluster.names('/d/.snapshot/s'), cluster.datanode.replicas.has(block.id)], [['a', 'file'], true]);
 });
 
 test('a home directory with a quota moves between nameservices together with its trash, which counts against the quota', () => {
-  const office = new Office();
-  office.write('/d/file');
-  office.snapshot('/d');
-  office.must('setQuota', { path: '/user/alice', namespaceQuota: 100, storagespaceQuota: -1 });
-  assert.equal(office.trash('/d/file'), undefined);
-  const { usage } = office.must('getQuotaUsage', { path: '/user/alice' });
+  const cluster = new TrashTestCluster();
+  cluster.write('/d/file');
+  cluster.snapshot('/d');
+  cluster.must('setQuota', { path: '/user/alice', namespaceQuota: 100, storagespaceQuota: -1 });
+  assert.equal(cluster.trash('/d/file'), undefined);
+  const { usage } = cluster.must('getQuotaUsage', { path: '/user/alice' });
   assert.deepEqual([usage.quota, usage.fileAndDirectoryCount, usage.spaceConsumed], [100, 5, 10]);
 });
 
 test('a directory that is too large for a rename between nameservices goes to the trash too', () => {
-  const office = new Office();
-  for (let i = 0; i < 11; i++) office.mkdirs(`/d/big/${i}${'/x'.repeat(100)}`);
-  assert.equal(office.trash('/d/big'), undefined);
+  const cluster = new TrashTestCluster();
+  for (let i = 0; i < 11; i++) cluster.mkdirs(`/d/big/${i}${'/x'.repeat(100)}`);
+  assert.equal(cluster.trash('/d/big'), undefined);
 });
 
 test('the trash does not move to another nameservice if it has snapshots of its own, or belongs to another user', () => {
-  const office = new Office();
-  office.write('/d/file');
-  office.snapshot('/d');
-  office.mkdirs('/user/bob/.Trash/Current/d', 'bob');
+  const cluster = new TrashTestCluster();
+  cluster.write('/d/file');
+  cluster.snapshot('/d');
+  cluster.mkdirs('/user/bob/.Trash/Current/d', 'bob');
   const request = { src: '/d/file', dst: '/user/bob/.Trash/Current/d/file', overwriteDest: false, moveToTrash: true };
-  assert.match(office.as('alice', 'rename2', request) ?? '', /not owned by alice. Use -skipTrash/);
-  office.snapshot('/user/alice');
-  assert.match(office.trash('/d/file') ?? '', /is snapshotted. Use -skipTrash/);
-  assert.equal(office.table.shared.size, 2);
+  assert.match(cluster.as('alice', 'rename2', request) ?? '', /not owned by alice. Use -skipTrash/);
+  cluster.snapshot('/user/alice');
+  assert.match(cluster.trash('/d/file') ?? '', /is snapshotted. Use -skipTrash/);
+  assert.equal(cluster.table.shared.size, 2);
 });
 
 test('a long-running content summary is exact, and is not restarted by renames between nameservices', (context) => {
-  const office = new Office();
-  for (const path of ['/d/x', '/e']) office.mkdirs(path);
+  const cluster = new TrashTestCluster();
+  for (const path of ['/d/x', '/e']) cluster.mkdirs(path);
   const count = (): TestCallResponse<{ summary: { directoryCount: number } }> =>
-    (office.root.leader as TestGroupNamenode).call('getContentSummary', { path: '/' }, { user: 'bob' });
+    (cluster.root.leader as TestGroupNamenode).call('getContentSummary', { path: '/' }, { user: 'bob' });
   const held: (() => void)[] = [];
-  for (const { services } of office.groups.flatMap(({ nodes }) => nodes)) {
+  for (const { services } of cluster.groups.flatMap(({ nodes }) => nodes)) {
     const add = services.runtime.scans.addForClient.bind(services.runtime.scans);
     context.mock.method(services.runtime.scans, 'addForClient', (...all: Parameters<typeof add>) =>
       held.push(() => add(...all)),
     );
   }
   const response = count();
-  office.until(() => held.length === 2);
+  cluster.until(() => held.length === 2);
   held[0]?.();
-  assert.ok(office.must('rename', { src: '/d/x', dst: '/e/x' }).result);
+  assert.ok(cluster.must('rename', { src: '/d/x', dst: '/e/x' }).result);
   held[1]?.();
-  office.until(() => response.response !== undefined || held.length > 2);
+  cluster.until(() => response.response !== undefined || held.length > 2);
   assert.equal(response.response?.summary.directoryCount, 7);
 });
 
 test('a rename changes the epoch only of the ancestors of its source and destination', () => {
-  const office = new Office();
-  for (const path of ['/d/x', '/e/far']) office.mkdirs(path);
-  office.move('/e/far', 'ns2');
-  const epochs = (): number[] => [[], ['d'], ['e']].map((path) => office.table.changedEpochOf(path));
+  const cluster = new TrashTestCluster();
+  for (const path of ['/d/x', '/e/far']) cluster.mkdirs(path);
+  cluster.move('/e/far', 'ns2');
+  const epochs = (): number[] => [[], ['d'], ['e']].map((path) => cluster.table.changedEpochOf(path));
   const [, , before] = epochs();
-  assert.ok(office.must('rename', { src: '/d/x', dst: '/user/x' }).result);
-  assert.deepEqual(epochs(), [office.table.epoch, office.table.epoch, before]);
+  assert.ok(cluster.must('rename', { src: '/d/x', dst: '/user/x' }).result);
+  assert.deepEqual(epochs(), [cluster.table.epoch, cluster.table.epoch, before]);
 });
 
 test('a corrupt replica stays corrupt through a rename and a move, and their rounds of reports', () => {
-  const office = new Office();
-  const block = office.write('/d/file');
-  const { uuid } = office.datanode;
-  (office.second.leader as TestGroupNamenode).blocks.reportBadBlock(block, uuid, `DS-${uuid}`);
+  const cluster = new TrashTestCluster();
+  const block = cluster.write('/d/file');
+  const { uuid } = cluster.datanode;
+  (cluster.second.leader as TestGroupNamenode).blocks.reportBadBlock(block, uuid, `DS-${uuid}`);
   const corrupt = (): string[] => {
-    office.clock.advance(20_000);
-    office.report();
-    return office.must('listCorruptFileBlocks', { path: '/' }).corrupt.files;
+    cluster.clock.advance(20_000);
+    cluster.report();
+    return cluster.must('listCorruptFileBlocks', { path: '/' }).corrupt.files;
   };
-  assert.ok(office.must('rename', { src: '/d/file', dst: '/user/bob/file' }).result);
+  assert.ok(cluster.must('rename', { src: '/d/file', dst: '/user/bob/file' }).result);
   assert.deepEqual(corrupt(), ['/user/bob/file']);
-  office.move('/user/bob', 'ns2');
+  cluster.move('/user/bob', 'ns2');
   assert.deepEqual(corrupt(), ['/user/bob/file']);
 });
 
 test('the attributes of one mount point take no room from another', () => {
-  const office = new Office();
-  for (const user of ['alice', 'bob']) office.move(`/user/${user}`, 'ns2');
+  const cluster = new TrashTestCluster();
+  for (const user of ['alice', 'bob']) cluster.move(`/user/${user}`, 'ns2');
   const set = (user: string, home: string, name: string, bytes: number) =>
-    office.as(user, 'setXAttr', {
+    cluster.as(user, 'setXAttr', {
       src: `/user/${home}`,
       xAttr: { namespace: 0, name, value: Buffer.alloc(bytes) },
       flag: 3,
@@ -190,11 +193,11 @@ test('the attributes of one mount point take no room from another', () => {
 });
 
 test('an emptied trash moves again to the nameservice of a snapshotted entry that is deleted', () => {
-  const office = new Office();
-  for (const path of ['/d/a', '/d/b']) office.mkdirs(path);
-  office.snapshot('/d');
-  assert.equal(office.trash('/d/a'), undefined);
-  office.must('delete', { src: `${TRASH}/Current`, recursive: true });
-  office.until(() => office.table.shared.size === 2);
-  assert.equal(office.trash('/d/b'), undefined);
+  const cluster = new TrashTestCluster();
+  for (const path of ['/d/a', '/d/b']) cluster.mkdirs(path);
+  cluster.snapshot('/d');
+  assert.equal(cluster.trash('/d/a'), undefined);
+  cluster.must('delete', { src: `${TRASH}/Current`, recursive: true });
+  cluster.until(() => cluster.table.shared.size === 2);
+  assert.equal(cluster.trash('/d/b'), undefined);
 });

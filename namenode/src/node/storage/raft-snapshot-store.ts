@@ -19,9 +19,9 @@ export function lmdbRaftSnapshotStore(
   const { defer, log } = env;
   let removed = 0;
   const discard = (directory: string): void => {
-    const aside = join(dirname(directory), removedStateDirectoryName(++removed));
-    discardLmdbStore(directory, aside, (error) => {
-      if (error !== null) log.warn('the rest of an old state could not be removed', { directory: aside, error });
+    const removedPath = join(dirname(directory), removedStateDirectoryName(++removed));
+    discardLmdbStore(directory, removedPath, (error) => {
+      if (error !== null) log.warn('the rest of an old state could not be removed', { directory: removedPath, error });
     });
   };
   return {

@@ -49,10 +49,10 @@ export async function openStateDirectory(disk: Disk, directory: string, env: Off
       clock,
       random: random.fork('installed'),
     };
-    const goesOn = await new Promise<boolean>((resolve, reject) => {
+    const canContinue = await new Promise<boolean>((resolve, reject) => {
       recoverInstalledSnapshot(mark, options, (result) => (result instanceof Error ? reject(result) : resolve(result)));
     });
-    if (!goesOn)
+    if (!canContinue)
       throw new JournalCorruption(options.directory, 0, `it is empty, but the state holds entry ${mark.index}`);
   }
   for (const stale of findStaleStateDirectories(disk, directory, installed)) removeLmdbStore(stale);

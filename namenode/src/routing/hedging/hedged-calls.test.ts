@@ -53,10 +53,12 @@ test('a new leader recognizes a late duplicate of a hedged call, because it rece
 test('each duplicate of a hedged call that fails gets the real exception, so that the client does not fail over', () => {
   const group = new TestNamenodeGroup();
   group.flows = false;
-  const heard = [1, 2, 3].map((id) => hadoop(group.node(id))('setOwner', { src: '/', username: 'eve', groupname: '' }));
+  const responses = [1, 2, 3].map((id) =>
+    hadoop(group.node(id))('setOwner', { src: '/', username: 'eve', groupname: '' }),
+  );
   group.flows = true;
   group.commit();
-  assert.deepEqual(new Set(heard.map(({ refusal }) => refusal?.code)), new Set(['AccessControlException']));
+  assert.deepEqual(new Set(responses.map(({ refusal }) => refusal?.code)), new Set(['AccessControlException']));
 });
 
 test('a client that does not hedge can make the same change again, also at another namenode', () => {

@@ -30,20 +30,20 @@ export function visitRowsWithOverlay(
 ): void {
   const { from, to, reverse } = range;
   let next = reverse ? overlay.before(to, false) : overlay.after(from, true);
-  let goesOn = true;
+  let shouldContinue = true;
   /** Visits the rows of the overlay that come before `end`, and with `inclusive` also that one. */
   const visitUpTo = (end: string, inclusive: boolean): void => {
-    while (goesOn && next !== undefined && (next === end ? inclusive : next < end !== reverse)) {
+    while (shouldContinue && next !== undefined && (next === end ? inclusive : next < end !== reverse)) {
       const { value } = overlay.get(next) as { value: string | null };
-      goesOn = value === null || visit(next, value);
+      shouldContinue = value === null || visit(next, value);
       next = reverse ? overlay.before(next, false) : overlay.after(next, false);
     }
   };
   below((key, value) => {
     visitUpTo(key, false);
     if (next === key) visitUpTo(key, true);
-    else goesOn &&= visit(key, value);
-    return goesOn;
+    else shouldContinue &&= visit(key, value);
+    return shouldContinue;
   });
   visitUpTo(reverse ? from : to, reverse);
 }

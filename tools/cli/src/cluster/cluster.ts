@@ -138,13 +138,13 @@ export class LocalCluster {
     const watcher: DaemonLifecycleListener = {
       died: (daemon, how) => {
         env.died(daemon.plan.id, how);
-        this.lookAgain();
+        this.recheck();
       },
       serves: () => {
         this.writeDescription();
-        this.lookAgain();
+        this.recheck();
       },
-      changed: () => this.lookAgain(),
+      changed: () => this.recheck(),
     };
     const daemon = (each: DaemonPlan): SupervisedDaemon => new SupervisedDaemon(each, { ...env, watcher, restarts });
     this.descriptionFile = join(directory, DESCRIPTION_FILE);
@@ -284,7 +284,7 @@ export class LocalCluster {
     return this.states.get(daemon) ?? (this.hasElections ? 'standby' : 'active');
   }
 
-  private lookAgain(): void {
+  private recheck(): void {
     if (this.readings > 0) void this.followRoles();
   }
 
@@ -304,7 +304,7 @@ export class LocalCluster {
     this.nextReading?.cancel();
     // A leader that was too slow to respond keeps its role, so it will not report a change.
     if (roles.filter((role) => role === 'active').length < this.groups.length)
-      this.nextReading = this.clock.setTimer(NO_LEADER_MS, () => this.lookAgain());
+      this.nextReading = this.clock.setTimer(NO_LEADER_MS, () => this.recheck());
   }
 
   private writeDescription(): void {

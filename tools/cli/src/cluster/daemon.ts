@@ -34,7 +34,7 @@ export class SupervisedDaemon {
   readonly plan: DaemonPlan;
   private readonly clock: Clock;
   private readonly watcher: DaemonLifecycleListener;
-  private readonly restarts: boolean;
+  private readonly shouldRestart: boolean;
   private readonly environment: Readonly<Record<string, string | undefined>>;
   private child: ChildProcess | undefined;
   private exited: Promise<void> = Promise.resolve();
@@ -54,7 +54,7 @@ export class SupervisedDaemon {
     this.plan = plan;
     this.clock = options.clock;
     this.watcher = options.watcher;
-    this.restarts = options.restarts;
+    this.shouldRestart = options.restarts;
     this.environment = options.environment;
   }
 
@@ -148,7 +148,7 @@ export class SupervisedDaemon {
   private afterEnd(how: string, wasReady: boolean): void {
     if (this.stopping || !wasReady) return;
     this.watcher.died(this, how);
-    if (this.restarts) this.restartLater();
+    if (this.shouldRestart) this.restartLater();
   }
 
   private restartLater(): void {

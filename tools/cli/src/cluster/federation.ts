@@ -28,7 +28,7 @@ export async function addAdditionalNameservices(
   clock: Clock,
   random: Random,
 ): Promise<number[]> {
-  const [root, ...further] = groups.map((members) => members[0] as DaemonPlan);
+  const [root, ...additional] = groups.map((members) => members[0] as DaemonPlan);
   const { config, user, credentials } = clusterOwnerLogin((root as DaemonPlan).properties);
   const name = defaultFsAuthority(config);
   const addresses = namenodesOf(name, config);
@@ -43,10 +43,10 @@ export async function addAdditionalNameservices(
   });
   try {
     const removed: number[] = [];
-    for (const [at, first] of further.entries()) {
-      const answer = await namenodes.attempt('rfsAddNameservice', { address: first.addresses.rpc as string });
-      if (isFailure(answer) && hasSubcode(answer, 'OUTDATED_NAMESERVICE')) removed.push(at + 1);
-      else orThrow(answer);
+    for (const [at, first] of additional.entries()) {
+      const response = await namenodes.attempt('rfsAddNameservice', { address: first.addresses.rpc as string });
+      if (isFailure(response) && hasSubcode(response, 'OUTDATED_NAMESERVICE')) removed.push(at + 1);
+      else orThrow(response);
     }
     return removed;
   } finally {

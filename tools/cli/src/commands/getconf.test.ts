@@ -23,23 +23,23 @@ writeFileSync(
   ].join('')}</configuration>`,
 );
 
-const ask = (...args: readonly string[]) => runCapturingOutput(getconfCommand, '--conf', directory, ...args);
+const getconf = (...args: readonly string[]) => runCapturingOutput(getconfCommand, '--conf', directory, ...args);
 
 test('getconf lists the namenodes and the journal nodes', async () => {
-  assert.deepEqual(await ask('-namenodes'), { code: 0, out: 'hosta hostb\n', err: '' });
-  assert.equal((await ask('-nnRpcAddresses')).out, 'hosta:8020\nhostb:8021\n');
-  assert.equal((await ask('-journalNodes')).out, 'j1 j2\n');
+  assert.deepEqual(await getconf('-namenodes'), { code: 0, out: 'hosta hostb\n', err: '' });
+  assert.equal((await getconf('-nnRpcAddresses')).out, 'hosta:8020\nhostb:8021\n');
+  assert.equal((await getconf('-journalNodes')).out, 'j1 j2\n');
 });
 
 test("the value of a key comes from the user's files, or else from HDFS's default files", async () => {
-  assert.equal((await ask('-confKey', 'dfs.blocksize')).out, '1m\n');
-  assert.equal((await ask('-confkey', 'dfs.heartbeat.interval')).out, '3\n');
-  assert.match((await ask('-confKey', 'dfs.namenode.name.dir')).out, /^file:\/\/\/.+\/dfs\/name\n$/);
-  assert.deepEqual(await ask('-confKey', 'nix'), { code: 255, out: '', err: 'Configuration nix is missing.\n' });
+  assert.equal((await getconf('-confKey', 'dfs.blocksize')).out, '1m\n');
+  assert.equal((await getconf('-confkey', 'dfs.heartbeat.interval')).out, '3\n');
+  assert.match((await getconf('-confKey', 'dfs.namenode.name.dir')).out, /^file:\/\/\/.+\/dfs\/name\n$/);
+  assert.deepEqual(await getconf('-confKey', 'nix'), { code: 255, out: '', err: 'Configuration nix is missing.\n' });
 });
 
 test('wrong arguments give the exit code 255, as in Hadoop', async () => {
-  assert.equal((await ask('-namenodes', 'x')).err, 'Did not expect argument: x\n');
-  assert.equal((await ask('-confKey')).err, 'usage: -confKey [key]\n');
-  assert.equal((await ask('-nix')).code, 255);
+  assert.equal((await getconf('-namenodes', 'x')).err, 'Did not expect argument: x\n');
+  assert.equal((await getconf('-confKey')).err, 'usage: -confKey [key]\n');
+  assert.equal((await getconf('-nix')).code, 255);
 });

@@ -8,29 +8,29 @@ import { reportCommandError, UsageError } from '../options/index.js';
 /** The exit code of Hadoop's tools after a refusal or for wrong arguments: -1. */
 const EXIT_REFUSED = 255;
 
-interface Question {
+interface Subcommand {
   readonly usage: string;
   readonly help: string;
   /** Returns the lines of the response. Throws UsageError when there is none. */
-  answer(config: ClientConfig): readonly string[];
+  lines(config: ClientConfig): readonly string[];
 }
 
-const QUESTIONS: readonly Question[] = [
+const SUBCOMMANDS: readonly Subcommand[] = [
   {
     usage: '-namenodes',
     help: 'gets list of namenodes in the cluster.',
-    answer: ({ config }) => [
+    lines: ({ config }) => [
       namenodes({ config })
         .map(({ host }) => host)
         .join(' '),
     ],
   },
-  { usage: '-secondaryNameNodes', help: 'prints an empty list: rfs does not use these nodes.', answer: () => [''] },
-  { usage: '-backupNodes', help: 'prints an empty list: rfs does not use these nodes.', answer: () => [''] },
+  { usage: '-secondaryNameNodes', help: 'prints an empty list: rfs does not use these nodes.', lines: () => [''] },
+  { usage: '-backupNodes', help: 'prints an empty list: rfs does not use these nodes.', lines: () => [''] },
   {
     usage: '-journalNodes',
     help: 'gets list of journal nodes in the cluster, as dfs.namenode.shared.edits.dir names them.',
-    answer: ({ config }) => {
+    lines: ({ config }) => {
       const listed = /^qjournal:\/\/([^/]+)/.exec(config.raw('dfs.namenode.shared.edits.dir') ?? '')?.[1] ?? '';
       const hosts = listed.split(/[;,]/).map((each) => each.trim().replace(/:\d+$/, ''));
       return [[...new Set(hosts)].join(' ')];
@@ -39,17 +39,17 @@ const QUESTIONS: readonly Question[] = [
   {
     usage: '-includeFile',
     help: 'gets the include file path that defines the datanodes that can join the cluster.',
-    answer: (config) => [valueIn(config, 'dfs.hosts')],
+    lines: (config) => [valueIn(config, 'dfs.hosts')],
   },
   {
     usage: '-excludeFile',
     help: 'gets the exclude file path that defines the datanodes that need to decommissioned.',
-    answer: (config) => [valueIn(config, 'dfs.hosts.exclude')],
+    lines: (config) => [valueIn(config, 'dfs.hosts.exclude')],
   },
   {
     usage: '-nnRpcAddresses',
     help: 'gets the namenode rpc addresses',
-    answer: ({ config }) => {
+    lines: ({ config }) => {
       const found = namenodes({ config });
       if (found.length === 0) throw new UsageError('Did not get namenode service rpc addresses.');
       return found.map(formatAddress);
@@ -71,12 +71,13 @@ export const getconfCommand: Command = {
         return 0;
       }
       const isKey = name.toLowerCase() === CONF_KEY.toLowerCase();
-      const question = QUESTIONS.find((each) => each.usage.toLowerCase() === name.toLowerCase());
-      if (question === undefined && !isKey) {
+      const subcommand = SUBCOMMANDS.find((each) => each.usage.toLowerCase() === name.toLowerCase());
+      if (subcommand === undefined && !isKey) {
         terminal.err(usage());
         return EXIT_REFUSED;
       }
-      const lines = question === undefined ? keyOf(words, generic, context) : about(question, words, generic, context);
+      const lines =
+        subcommand === undefined ? keyOf(words, generic, context) : about(subcommand, words, generic, context);
       const json = generic.json || args.includes('--json');
       terminal.out(json ? `${JSON.stringify(lines)}\n` : lines.map((line) => `${line}\n`).join(''));
       return 0;
@@ -88,9 +89,9 @@ export const getconfCommand: Command = {
   },
 };
 
-function about(question: Question, words: readonly string[], generic: GenericOptions, context: CommandContext) {
+function about(subcommand: Subcommand, words: readonly string[], generic: GenericOptions, context: CommandContext) {
   if (words.length > 0) throw new UsageError(`Did not expect argument: ${words[0]}`);
-  return question.answer(clientConfig(generic, context));
+  return subcommand.lines(clientConfig(generic, context));
 }
 
 /** The value of any key, from the user's files or else from HDFS's default files. */
@@ -101,8 +102,8 @@ function keyOf(words: readonly string[], generic: GenericOptions, context: Comma
   const text = hadoopDefault(key);
   if (own.config.raw(key) !== undefined || text?.includes('${') !== true) return [valueIn(own, key, text)];
   // Reading it as a setting replaces the variables in it.
-  const asked = defineOption({ key, type: types.stringSetting(), default: text, help: '' });
-  return [valueIn(clientConfig(generic, context, { asked }), key)];
+  const option = defineOption({ key, type: types.stringSetting(), default: text, help: '' });
+  return [valueIn(clientConfig(generic, context, { option }), key)];
 }
 
 function valueIn({ config }: ClientConfig, key: string, otherwise?: string): string {
@@ -120,7 +121,7 @@ function namenodes({ config }: Pick<ClientConfig, 'config'>): Address[] {
 }
 
 function usage(): string {
-  const lines = [...QUESTIONS, { usage: `${CONF_KEY} [key]`, help: 'gets a specific key from the configuration' }];
+  const lines = [...SUBCOMMANDS, { usage: `${CONF_KEY} [key]`, help: 'gets a specific key from the configuration' }];
   return (
     'rfs getconf is utility for getting configuration information from the config file.\n\nrfs getconf \n' +
     lines.map(({ usage: each, help }) => `\t[${each}]\t\t\t${help}\n`).join('')

@@ -6,9 +6,9 @@ import { runCapturingOutput as run } from './run-command.fixture.js';
 
 /** The first error of a namenode with these addresses. One setting is wrong for nn1, and another one for nn2. */
 async function refusalWith(nn1: string, nn2: string, more: Record<string, string> = {}): Promise<string> {
-  let told = '';
+  let output = '';
   const take = (text: string): void => {
-    told += text;
+    output += text;
   };
   const terminal = { out: take, err: take, taken: async () => {}, interactive: false, columns: 80 };
   const context: CommandContext = { terminal, environment: {}, features: [], workingDirectory: '/' };
@@ -23,7 +23,7 @@ async function refusalWith(nn1: string, nn2: string, more: Record<string, string
   };
   const args = Object.entries(settings).flatMap(([key, value]) => ['-D', `${key}=${value}`]);
   assert.equal(await namenodeCommand.run(args, context), 2);
-  return told;
+  return output;
 }
 
 test('a namenode finds its own settings, also when they have another name for its machine', async () => {

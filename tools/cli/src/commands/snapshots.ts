@@ -8,7 +8,7 @@ import { DfsAdminClient } from './dfsadmin/connection.js';
 import { formatSymbolicMode } from './fs/format/mode.js';
 import { formatLocalDateTime } from './fs/format/time.js';
 
-interface Question {
+interface SnapshotCommandDefinition {
   readonly name: string;
   readonly arity: number;
   readonly usage: string;
@@ -16,7 +16,7 @@ interface Question {
 }
 
 /** Creates a command that asks a namenode about snapshots. */
-function command({ name, arity: wanted, usage, run }: Question): Command {
+function command({ name, arity: wanted, usage, run }: SnapshotCommandDefinition): Command {
   return {
     async run(args, context) {
       const { terminal } = context;
@@ -24,10 +24,10 @@ function command({ name, arity: wanted, usage, run }: Question): Command {
       try {
         const generic = takeGenericOptions(args);
         const words = generic.rest;
-        const asked = ['-h', '-help', '--help'].includes(words[0] ?? '');
-        if (asked || words.length !== wanted) {
-          terminal[asked ? 'out' : 'err'](`Usage: ${usage}\n`);
-          return asked ? 0 : 1;
+        const wantsHelp = ['-h', '-help', '--help'].includes(words[0] ?? '');
+        if (wantsHelp || words.length !== wanted) {
+          terminal[wantsHelp ? 'out' : 'err'](`Usage: ${usage}\n`);
+          return wantsHelp ? 0 : 1;
         }
         admin = new DfsAdminClient(generic, context);
         await run(words, admin, terminal);

@@ -47,7 +47,7 @@ export const topCommand: Command = {
       if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
       const { web } = new DfsAdminClient(generic, context);
       const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as Busiest;
-      terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : textOf(busiest));
+      terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : formatBusiest(busiest));
       for (const address of busiest.unreachable) {
         terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
       }
@@ -58,7 +58,7 @@ export const topCommand: Command = {
   },
 };
 
-function textOf({ users, jobs, operations, directories, throttles }: Busiest): string {
+function formatBusiest({ users, jobs, operations, directories, throttles }: Busiest): string {
   const rateOf = (name: string) => throttles.find(({ user }) => user === name)?.callsPerSecond;
   const tables = [
     [

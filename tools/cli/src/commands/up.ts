@@ -145,7 +145,7 @@ async function parse(args: readonly string[], { terminal }: CommandContext): Pro
 
 async function runCluster(options: UpOptions, context: CommandContext): Promise<number> {
   const { terminal, environment } = context;
-  const stopAsked = stopSignal();
+  const stopRequested = stopSignal();
   const startedMs = systemClock.monotonicMs();
   const directory = chooseDirectory(options, context);
   let cluster: LocalCluster | undefined;
@@ -153,18 +153,18 @@ async function runCluster(options: UpOptions, context: CommandContext): Promise<
     const warning = remoteStoreWarning(options.store ?? '');
     if (warning !== undefined) terminal.err(`rfs up: ${warning}\n`);
     cluster = await prepareCluster(directory, options, context);
-    const ready = await Promise.race([cluster.start().then(() => true), stopAsked.then(() => false)]);
+    const ready = await Promise.race([cluster.start().then(() => true), stopRequested.then(() => false)]);
     if (!ready) return 0;
     const description = cluster.describe();
     if (options.json) terminal.out(`${JSON.stringify(description)}\n`);
     else if (options.program.length === 0) {
       // npx starts programs of a clone, which are not in the user's PATH.
       const rfs = environment.npm_command === 'exec' ? 'npx rfs' : 'rfs';
-      terminal.out(welcome(description, systemClock.monotonicMs() - startedMs, rfs));
+      terminal.out(startupBanner(description, systemClock.monotonicMs() - startedMs, rfs));
     }
     notifyLauncherOfStart();
-    if (options.program.length > 0) return await runProgram(options.program, description, context, stopAsked);
-    await stopAsked;
+    if (options.program.length > 0) return await runProgram(options.program, description, context, stopRequested);
+    await stopRequested;
     return 0;
   } catch (error) {
     terminal.err(`rfs up: ${(error as Error).message}\n`);
@@ -244,7 +244,7 @@ function runProgram(
   parsed: readonly string[],
   description: LocalClusterDescription,
   { environment, workingDirectory, terminal }: CommandContext,
-  stopAsked: Promise<void>,
+  stopRequested: Promise<void>,
 ): Promise<number> {
   const programs = [
     join(workingDirectory, 'node_modules', '.bin'),
@@ -260,7 +260,7 @@ function runProgram(
       PATH: [...programs, environment.PATH ?? ''].join(delimiter),
     },
   });
-  void stopAsked.then(() => child.kill('SIGTERM'));
+  void stopRequested.then(() => child.kill('SIGTERM'));
   return new Promise((resolve) => {
     child.once('error', (error) => {
       terminal.err(`rfs up: ${parsed[0]}: ${error.message}\n`);
@@ -282,7 +282,7 @@ function awsVariables({ s3, tls }: LocalClusterDescription): Record<string, stri
 }
 
 /** @param rfs how the user starts this program */
-function welcome(description: LocalClusterDescription, tookMs: number, rfs: string): string {
+function startupBanner(description: LocalClusterDescription, tookMs: number, rfs: string): string {
   const { hdfs, webhdfs, conf, tls, kms, s3, namenodes, datanodes } = description;
   const aws = Object.entries(awsVariables(description)).map(([name, value]) => `  export ${name}=${value}\n`);
   const overS3 = s3 ? `\nOver S3, each top-level directory is a bucket:\n\n${aws.join('')}  aws s3 ls\n` : '';

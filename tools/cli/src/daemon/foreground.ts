@@ -33,7 +33,7 @@ export async function runInForeground(
   timeoutMs = TIMEOUT_MS,
 ): Promise<number> {
   let end: () => void = () => undefined;
-  const asked = new Promise<void>((resolve) => {
+  const stopRequested = new Promise<void>((resolve) => {
     end = resolve;
     process.on('SIGINT', resolve);
     process.on('SIGTERM', resolve);
@@ -41,7 +41,7 @@ export async function runInForeground(
   });
   let running: DaemonHandle | undefined;
   let deadline: Timer | undefined;
-  const tellParent = (message: DaemonToSupervisorMessage): void => {
+  const notifyParent = (message: DaemonToSupervisorMessage): void => {
     // If the parent exits at this moment, the message is no longer needed.
     if (running !== undefined && process.connected) process.send?.(message, () => undefined);
   };
@@ -52,14 +52,14 @@ export async function runInForeground(
   const extendStop = (): void => {
     if (deadline === undefined) return;
     restartTimeout();
-    tellParent({ stopTimeoutMs: timeoutMs });
+    notifyParent({ stopTimeoutMs: timeoutMs });
   };
   // A start may wait without end, for example for other members.
-  void asked.then(restartTimeout);
+  void stopRequested.then(restartTimeout);
   try {
     const obstacle = await selfTestSocketHandles();
     if (obstacle) terminal.err(`The sockets of Node.js could not be checked on 127.0.0.1: ${obstacle.message}\n`);
-    running = await start(end, () => tellParent({ changed: true }), extendStop);
+    running = await start(end, () => notifyParent({ changed: true }), extendStop);
   } catch (error) {
     terminal.err(`${reasonOf(error)}\n`);
     // Things that were opened before the error, such as a port, would keep the process running and the directory locked.
@@ -68,7 +68,7 @@ export async function runInForeground(
   }
   process.send?.({ ready: true });
   notifyLauncherOfStart();
-  await asked;
+  await stopRequested;
   restartTimeout();
   await running.close();
   deadline?.cancel();

@@ -9,7 +9,7 @@ export class StandardInput implements AsyncIterable<Uint8Array> {
   private stream: Readable | undefined;
 
   [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
-    this.stream ??= openedAnew(0, constants.O_RDONLY) ?? process.stdin;
+    this.stream ??= reopen(0, constants.O_RDONLY) ?? process.stdin;
     return this.stream[Symbol.asyncIterator]();
   }
 
@@ -32,7 +32,7 @@ function takeOutput(name: 'stdout' | 'stderr', descriptor: number): void {
   const given = Object.getOwnPropertyDescriptor(process, name)?.get;
   let stream: Writable | undefined;
   const get = (): Writable => {
-    stream ??= openedAnew(descriptor, constants.O_WRONLY) ?? (given?.call(process) as Writable);
+    stream ??= reopen(descriptor, constants.O_WRONLY) ?? (given?.call(process) as Writable);
     return stream;
   };
   Object.defineProperty(process, name, { configurable: true, enumerable: true, get });
@@ -48,7 +48,7 @@ export function isBrokenPipe(error: Error): boolean {
  * processes that share the description: they would fail with "Resource temporarily unavailable". Returns undefined if
  * it is not a pipe, or if the system cannot open it again.
  */
-function openedAnew(descriptor: number, access: number): Socket | undefined {
+function reopen(descriptor: number, access: number): Socket | undefined {
   try {
     if (!fstatSync(descriptor).isFIFO()) return undefined;
     const fd = openSync(`/proc/self/fd/${descriptor}`, access | constants.O_NONBLOCK);

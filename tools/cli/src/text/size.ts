@@ -6,6 +6,6 @@ export function humanSize(count: number): string {
 }
 
 /** The count in digits, or with a prefix if the user wants readable sizes. */
-export function formatSize(count: number, human: boolean): string {
-  return human ? humanSize(count) : String(count);
+export function formatSize(count: number, isHumanReadable: boolean): string {
+  return isHumanReadable ? humanSize(count) : String(count);
 }

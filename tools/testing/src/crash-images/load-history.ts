@@ -2,7 +2,7 @@ import type { ExpectedPathExistence, LoadChangeListener } from '../load/index.js
 
 interface Transition {
   readonly exists: boolean;
-  readonly askedAt: number;
+  readonly requestedAt: number;
   acknowledgedAt: number;
 }
 
@@ -21,10 +21,10 @@ export class LoadHistory implements LoadChangeListener {
   }
 
   asked(after: ExpectedPathExistence): void {
-    const askedAt = this.recordedBytes();
+    const requestedAt = this.recordedBytes();
     for (const [path, exists] of after) {
       const before = this.paths.get(path);
-      const transition = { exists, askedAt, acknowledgedAt: Number.POSITIVE_INFINITY };
+      const transition = { exists, requestedAt, acknowledgedAt: Number.POSITIVE_INFINITY };
       if (before === undefined) this.paths.set(path, [transition]);
       else before.push(transition);
     }
@@ -44,9 +44,9 @@ export class LoadHistory implements LoadChangeListener {
     const wrong: string[] = [];
     for (const [path, transitions] of this.paths) {
       let allowed = new Set([false]);
-      for (const { exists, askedAt, acknowledgedAt } of transitions) {
+      for (const { exists, requestedAt, acknowledgedAt } of transitions) {
         if (acknowledgedAt <= offset) allowed = new Set([exists]);
-        else if (askedAt <= offset) allowed.add(exists);
+        else if (requestedAt <= offset) allowed.add(exists);
       }
       if (!allowed.has(found.has(path))) wrong.push(`${path} ${found.has(path) ? 'came back' : 'is lost'}`);
     }

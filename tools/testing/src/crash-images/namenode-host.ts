@@ -25,7 +25,7 @@ export class NamenodeHostProcess {
    * What the process has written to its standard error since the last request. LMDB writes there when it finds invalid
    * pages.
    */
-  private complaints = '';
+  private stderrText = '';
 
   /** @param wholeJournal directory of a journal that has all entries from the first one on */
   constructor(wholeJournal: string) {
@@ -33,12 +33,12 @@ export class NamenodeHostProcess {
   }
 
   start(directory: string): Promise<NamenodeHostResponse> {
-    return this.ask({ kind: 'start', directory });
+    return this.call({ kind: 'start', directory });
   }
 
   /** Shuts the namenode down and checks what it leaves on disk. */
   stop(): Promise<NamenodeHostResponse> {
-    return this.ask({ kind: 'stop' });
+    return this.call({ kind: 'stop' });
   }
 
   /** Kills the process and the namenode in it. */
@@ -47,15 +47,15 @@ export class NamenodeHostProcess {
     this.child = undefined;
   }
 
-  private ask(request: NamenodeHostRequest): Promise<NamenodeHostResponse> {
+  private call(request: NamenodeHostRequest): Promise<NamenodeHostResponse> {
     const child = this.child ?? this.begin();
-    this.complaints = '';
+    this.stderrText = '';
     return new Promise((resolve) => {
       const end = (answer: NamenodeHostResponse): void => {
         clearTimeout(late);
         child.removeAllListeners();
-        const { complaints } = this;
-        resolve(complaints === '' ? answer : { failure: `${answer.failure ?? 'it complains'}: ${complaints}` });
+        const { stderrText } = this;
+        resolve(stderrText === '' ? answer : { failure: `${answer.failure ?? 'it complains'}: ${stderrText}` });
       };
       const late = setTimeout(() => {
         this.kill();
@@ -73,7 +73,7 @@ export class NamenodeHostProcess {
   private begin(): ChildProcess {
     const child = fork(PROGRAM, [this.wholeJournal], { stdio: ['ignore', 'inherit', 'pipe', 'ipc'] });
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.complaints += text;
+      this.stderrText += text;
     });
     this.child = child;
     return child;

@@ -49,24 +49,24 @@ export async function checkPowerLoss(options: PowerLossCheckOptions): Promise<vo
   );
   const wholeJournal = join(work, 'whole-journal');
   writeAllRecordedFiles(wholeJournal, whole, (path) => path.includes('/journal/'));
-  const look = new Look(options, recording, record, new NamenodeHostProcess(wholeJournal));
-  const { wrong } = await look.check('image', count, () => false);
+  const checker = new ImageChecker(options, recording, record, new NamenodeHostProcess(wholeJournal));
+  const { wrong } = await checker.check('image', count, () => false);
   printCheckResult(
     `${count} images of power loss, seed ${seed}: all that was acknowledged is there, all rows are right`,
     wrong,
   );
   for (const [name, forgets] of PLANTED) {
-    const { checked, wrong } = await look.check(name.replaceAll(' ', '-'), PLANTED_IMAGES, forgets);
+    const { checked, wrong } = await checker.check(name.replaceAll(' ', '-'), PLANTED_IMAGES, forgets);
     const found = wrong[1]?.split('\n')[0];
     printCheckResult(
       `planted: ${name}: found by image ${checked}: ${found}`,
       found === undefined ? ['it was not found'] : [],
     );
   }
-  look.host.kill();
+  checker.host.kill();
 }
 
-class Look {
+class ImageChecker {
   readonly host: NamenodeHostProcess;
   private readonly options: PowerLossCheckOptions;
   private readonly recording: NamenodeDiskRecording;

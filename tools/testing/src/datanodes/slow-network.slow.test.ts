@@ -23,7 +23,7 @@ const settings = (given: Readonly<Record<string, string>>) =>
 async function slowRelay(port: number, sockets: Set<Socket>): Promise<Server> {
   const server = createServer((from) => {
     const to = connect(port, ADDRESS);
-    const brake = new Transform({
+    const throttle = new Transform({
       transform(bytes: Buffer, _encoding, done) {
         void sleep((1000 * bytes.length) / (4 * MB)).then(() => done(null, bytes));
       },
@@ -32,7 +32,7 @@ async function slowRelay(port: number, sockets: Set<Socket>): Promise<Server> {
       sockets.add(socket);
       socket.on('error', () => to.destroy()).on('close', () => from.destroy());
     }
-    from.pipe(brake).pipe(to).pipe(from);
+    from.pipe(throttle).pipe(to).pipe(from);
   });
   await once(server.listen(port, RELAY), 'listening');
   return server;

@@ -48,8 +48,8 @@ test('a datanode dies while an erasure-coded file is written; its internal block
   assert.equal(Buffer.from(checksum.bytes).readUInt32BE(), crc32c(bytes));
 
   await until('the group has all its internal blocks', async () => (await internalBlocksOf()).locs.length === 3);
-  const { code, out: said } = await runRfs(['debug', 'verifyEC', '-file', `hdfs://${cluster.rpc}/file`]);
-  assert.deepEqual([code, said.trim().split('\n').at(-1)], [0, 'All EC block group status: OK']);
+  const { code, out: output } = await runRfs(['debug', 'verifyEC', '-file', `hdfs://${cluster.rpc}/file`]);
+  assert.deepEqual([code, output.trim().split('\n').at(-1)], [0, 'All EC block group status: OK']);
   const survivors = cluster.description.datanodes.filter((datanode) => datanode !== victim);
   await until('a datanode has checked the parity', async () => {
     const pages = await Promise.all(survivors.map(async ({ http }) => (await fetch(`http://${http}/metrics`)).text()));

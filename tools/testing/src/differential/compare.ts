@@ -48,9 +48,9 @@ export class DifferentialTester {
     wanted: (kind: string) => boolean,
   ): Promise<ResponseDifference | undefined> {
     const root = `${this.prefix}-${this.directories++}`;
-    for (const step of BEGIN) await this.ask(step, root);
+    for (const step of BEGIN) await this.callBoth(step, root);
     for (const [at, step] of steps.entries()) {
-      const [here, there] = await this.ask(step, root);
+      const [here, there] = await this.callBoth(step, root);
       const apart = findIntendedDifference(step, here, there);
       if (apart?.treesDiffer) return undefined;
       if (apart !== undefined || here === there) continue;
@@ -76,13 +76,15 @@ export class DifferentialTester {
     return least;
   }
 
-  private ask(step: DifferentialCall, root: string): Promise<[string, string]> {
+  private callBoth(step: DifferentialCall, root: string): Promise<[string, string]> {
     return Promise.all([this.ours.answer(step, root), this.theirs.answer(step, root)]);
   }
 }
 
 /** A difference as text: the calls, and the two answers to the last one. */
 export function formatResponseDifference({ steps, here, there }: ResponseDifference): string {
-  const said = steps.map(({ user, name, request }) => `  ${user || 'superuser'} ${name} ${JSON.stringify(request)}\n`);
-  return `${said.join('')}    got    ${here}\n    wanted ${there}\n`;
+  const stepLines = steps.map(
+    ({ user, name, request }) => `  ${user || 'superuser'} ${name} ${JSON.stringify(request)}\n`,
+  );
+  return `${stepLines.join('')}    got    ${here}\n    wanted ${there}\n`;
 }

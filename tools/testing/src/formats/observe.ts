@@ -146,7 +146,7 @@ export async function findPendingMultipartUpload(s3: S3, tree: string) {
 
 /** The home directory tells whom the namenode takes the token for. WebHDFS ignores the old address in the token's file. */
 async function loginsWithTokens(cluster: ReleaseArchiveCluster, tree: string): Promise<unknown> {
-  const ask = async (url: string, headers = {}): Promise<unknown> => {
+  const fetchJson = async (url: string, headers = {}): Promise<unknown> => {
     const [response] = await once(get(url, { ca: cluster.ca, headers }), 'response');
     assert.equal(response.statusCode, 200, `the token is refused at ${url}`);
     return json(response);
@@ -154,7 +154,9 @@ async function loginsWithTokens(cluster: ReleaseArchiveCluster, tree: string): P
   const token = (await cluster.rfs('token show --url', join(cluster.directory, `${tree}.token`))).trim();
   const kmsToken = readFileSync(join(cluster.directory, `${tree}.kms-token`), 'utf8');
   return {
-    home: await ask(`${cluster.processes.description.webhdfs}/webhdfs/v1/?op=GETHOMEDIRECTORY&delegation=${token}`),
-    keys: await ask(`${cluster.kmsUrl}keys/names`, { [KMS_TOKEN_HEADER]: kmsToken }),
+    home: await fetchJson(
+      `${cluster.processes.description.webhdfs}/webhdfs/v1/?op=GETHOMEDIRECTORY&delegation=${token}`,
+    ),
+    keys: await fetchJson(`${cluster.kmsUrl}keys/names`, { [KMS_TOKEN_HEADER]: kmsToken }),
   };
 }

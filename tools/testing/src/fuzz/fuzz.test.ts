@@ -27,13 +27,13 @@ const makers = [
 
 test('the same seed sends the same bytes, and another seed sends others', () => {
   for (const maker of makers) {
-    const said = (seed: string): Buffer =>
+    const generatedBytes = (seed: string): Buffer =>
       concatChunks(
         Array.from({ length: 200 }, (_, number) =>
           concatChunks(maker.conversation(seededRandom(seed + number)).pieces),
         ),
       );
-    assert.deepEqual(said('a'), said('a'));
-    assert.notDeepEqual(said('a'), said('b'));
+    assert.deepEqual(generatedBytes('a'), generatedBytes('a'));
+    assert.notDeepEqual(generatedBytes('a'), generatedBytes('b'));
   }
 });

@@ -54,8 +54,8 @@ export class RpcFuzzer {
   }
 
   conversation(random: Random): FuzzConversation {
-    const asksForSasl = random.below(10) === 0;
-    const hello = Buffer.from([...MAGIC, asksForSasl ? SASL : NO_AUTHENTICATION]);
+    const requestsSasl = random.below(10) === 0;
+    const hello = Buffer.from([...MAGIC, requestsSasl ? SASL : NO_AUTHENTICATION]);
     const context = lengthPrefixedFrame((writer) => {
       writeHeader(writer, CONTEXT_CALL_ID, random);
       writeVarintDelimited(writer, (w) =>
@@ -65,7 +65,7 @@ export class RpcFuzzer {
         }),
       );
     });
-    const start = asksForSasl ? [hello, sasl(random), context] : [hello, context];
+    const start = requestsSasl ? [hello, sasl(random), context] : [hello, context];
     const pieces = random.below(25) === 0 ? start.map((piece) => mutateBytes(random, piece)) : start;
     const frames = 1 + random.below(MAX_FRAMES);
     for (let callId = 0; callId < frames; callId++) pieces.push(this.call(random, callId));

@@ -17,7 +17,7 @@ const POLL_MS = 100;
 
 /** Makes the bucket and the uploads that the frames name. Throws if the gateway refuses one of these requests. */
 export async function createFuzzBucketAndUploads(port: TcpAddress, frames: S3Fuzzer): Promise<void> {
-  const ask = async (call: UnsignedS3Request, content: Uint8Array = new Uint8Array(0)): Promise<string> => {
+  const send = async (call: UnsignedS3Request, content: Uint8Array = new Uint8Array(0)): Promise<string> => {
     const request = encodeHttpRequest([...frames.signed(call), 'connection: close'], 'sized', content);
     let answer = '';
     await sendFuzzConversation(port, { pieces: [request], frames: 1, quietMs: RESPONSE_TIMEOUT_MS }, (bytes) => {
@@ -27,11 +27,11 @@ export async function createFuzzBucketAndUploads(port: TcpAddress, frames: S3Fuz
     throw new Error(`the S3 gateway answers ${call.method} ${call.path} with: ${answer}`);
   };
   const path = `/${FUZZ_S3_BUCKET}/${FUZZ_S3_UPLOAD_KEY}`;
-  await ask({ method: 'PUT', path: `/${FUZZ_S3_BUCKET}` });
+  await send({ method: 'PUT', path: `/${FUZZ_S3_BUCKET}` });
   for (let count = 0; count < UPLOADS; count++) {
     const [, uploadId = ''] =
-      /<UploadId>([^<]*)/.exec(await ask({ method: 'POST', path, query: { uploads: '' } })) ?? [];
-    await ask({ method: 'PUT', path, query: { uploadId, partNumber: '1' } }, FUZZ_S3_PART_CONTENT);
+      /<UploadId>([^<]*)/.exec(await send({ method: 'POST', path, query: { uploads: '' } })) ?? [];
+    await send({ method: 'PUT', path, query: { uploadId, partNumber: '1' } }, FUZZ_S3_PART_CONTENT);
     frames.uploadIds.push(uploadId);
   }
 }

@@ -27,37 +27,37 @@ const LINGER_MS = 2000;
 export function sendFuzzConversation(
   address: TcpAddress | DomainSocketAddress,
   { pieces, quietMs = QUIET_MS }: FuzzConversation,
-  heard?: (bytes: Buffer) => void,
+  onData?: (bytes: Buffer) => void,
 ): Promise<FuzzConversationOutcome> {
   return new Promise((resolve) => {
     let ending: FuzzConversationOutcome = 'left';
-    let ours = false;
+    let isClosedLocally = false;
     const socket = net.connect({ ...address, noDelay: true, allowHalfOpen: true });
     const hangUp = (): void => {
-      ours = true;
+      isClosedLocally = true;
       socket.end();
       timer.cancel();
       timer = systemClock.setTimer(LINGER_MS, () => socket.destroy());
     };
     let timer = systemClock.setTimer(LINGER_MS, hangUp);
     const wait = (): void => {
-      if (ours) return;
+      if (isClosedLocally) return;
       timer.cancel();
       timer = systemClock.setTimer(quietMs, hangUp);
     };
     socket.on('connect', () => socket.write(concatChunks(pieces), wait));
     socket.on('data', (bytes) => {
-      heard?.(bytes);
+      onData?.(bytes);
       wait();
     });
     socket.on('end', () => {
-      if (!ours) ending = 'closed';
+      if (!isClosedLocally) ending = 'closed';
       socket.destroy();
     });
     // When the server resets the connection, that counts as closed by the server.
     socket.on('error', (error: NodeJS.ErrnoException) => {
       if (error.code === 'ECONNREFUSED') ending = 'refused';
-      else if (!ours) ending = 'closed';
+      else if (!isClosedLocally) ending = 'closed';
     });
     socket.on('close', () => {
       timer.cancel();

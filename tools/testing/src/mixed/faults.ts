@@ -62,8 +62,8 @@ export class FaultInjector {
     return this.run.daemons.datanodes[this.victimIndex] as ClusterDescription['datanodes'][number];
   }
 
-  /** Causes the faults until `goesOn` returns false. */
-  async inject(goesOn: () => boolean): Promise<void> {
+  /** Causes the faults until `shouldContinue` returns false. */
+  async inject(shouldContinue: () => boolean): Promise<void> {
     const { kind, random, victim } = this;
     this.run.note(`round with ${kind}`, victim.id);
     if (kind === 'decommission') await this.exclude(victim.data);
@@ -71,7 +71,7 @@ export class FaultInjector {
     if (freezes) suspendProcess(victim.pid);
     const timeout = setTimeout(() => freezes && resumeProcess(victim.pid), MAX_FREEZE_MS);
     try {
-      while (goesOn()) {
+      while (shouldContinue()) {
         await this.run.pause(2000 + random.below(4000));
         if (random.below(this.run.isLong ? 3 : 8) === 0) await this.killLeader();
         if (kind === 'kill' || (!freezes && random.below(6) === 0)) this.kill('datanode', this.victim);

@@ -36,17 +36,17 @@ const user = new WorkloadUser(run, random.fork('user'), protocols);
 async function playRound(round: number): Promise<void> {
   const faults = new FaultInjector(run, random.fork(`faults ${round}`));
   const operator = random.fork(`operator ${round}`);
-  let goesOn = true;
+  let shouldContinue = true;
   const parts = [
     (async () => {
       for (let step = 0; step < STEPS; step++) await user.step();
     })().finally(() => {
-      goesOn = false;
+      shouldContinue = false;
     }),
     (async () => {
-      while (goesOn) await runRandomAdminCommand(run, operator);
+      while (shouldContinue) await runRandomAdminCommand(run, operator);
     })(),
-    faults.inject(() => goesOn),
+    faults.inject(() => shouldContinue),
   ];
   // A datanode that is frozen must be resumed before a WorkloadCheckError ends this process.
   await Promise.allSettled(parts);

@@ -25,7 +25,7 @@ export function hadoopClientAdapter(command: readonly string[]): FileAccessAdapt
   const child = spawn(command[0] as string, command.slice(1), { stdio: ['pipe', 'pipe', 'inherit'] });
   process.once('exit', () => child.kill('SIGKILL'));
   const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  const ask = async (verb: string, path: string, bytes: Buffer = Buffer.alloc(0)): Promise<Buffer> => {
+  const send = async (verb: string, path: string, bytes: Buffer = Buffer.alloc(0)): Promise<Buffer> => {
     child.stdin.write(`${verb} ${path} ${bytes.toString('base64')}\n`);
     const { value = '!The JVM has ended' } = await answers.next();
     if (!value.startsWith('=')) throw new Error(value.slice(1));
@@ -33,9 +33,9 @@ export function hadoopClientAdapter(command: readonly string[]): FileAccessAdapt
   };
   return {
     name: 'Hadoop',
-    read: (path) => ask('read', path),
-    write: (path, bytes) => ask('write', path, bytes),
-    append: (path, bytes) => ask('append', path, bytes),
+    read: (path) => send('read', path),
+    write: (path, bytes) => send('write', path, bytes),
+    append: (path, bytes) => send('append', path, bytes),
   };
 }
 

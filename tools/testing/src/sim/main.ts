@@ -56,11 +56,11 @@ const { values } = parseArgs({
 
 const first = Number(values.seed);
 const runs = Number(values.runs);
-const say = (text: string): void => {
+const printLine = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
 
-if (values.help) say(HELP);
+if (values.help) printLine(HELP);
 else if (values.starts !== undefined) await simulateAllVolumes(Number(values.starts));
 else if (values.bug === undefined) simulateAll();
 else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) tryAll(bug);
@@ -86,9 +86,9 @@ function simulateAll(): void {
   };
   for (let seed = first; seed < first + runs; seed++) {
     const report = runClusterSimulation({ seed, ...options });
-    say(lineOf(report));
+    printLine(lineOf(report));
     if (report.violation === undefined) continue;
-    say(`  ${report.violation.message}\n  again: ${again(seed)}`);
+    printLine(`  ${report.violation.message}\n  again: ${again(seed)}`);
     process.exitCode = 1;
   }
 }
@@ -97,7 +97,7 @@ async function simulateAllVolumes(starts: number): Promise<void> {
   for (let seed = first; seed < first + runs; seed++) {
     const { mistakes, violation } = await runVolumeSimulation(seed, starts);
     const count = Object.values(mistakes).reduce((sum, times) => sum + times, 0);
-    say(
+    printLine(
       `seed ${seed}: ${violation ? `${violation.message} at start ${violation.atStart}` : 'well'}; ${count} mistakes`,
     );
     if (violation !== undefined) process.exitCode = 1;
@@ -133,7 +133,7 @@ function tryAll(bug: PlantedBug): void {
     if (violation === undefined) missed.push(seed);
     else latest = Math.max(latest, violation.atEvent);
   }
-  say(`${bug.name}: found by event ${latest} of ${bug.events}; missed with seeds: ${missed.join(' ') || 'none'}`);
+  printLine(`${bug.name}: found by event ${latest} of ${bug.events}; missed with seeds: ${missed.join(' ') || 'none'}`);
   if (missed.length > 0) process.exitCode = 1;
 }
 

@@ -80,7 +80,7 @@ function* rounds<T>(items: readonly T[], random: Random): Generator<T, never> {
 /** How long faults continue, and who is told about them. */
 export interface SoakFaultOptions {
   readonly random: Random;
-  readonly goesOn: () => boolean;
+  readonly shouldContinue: () => boolean;
   readonly log: (text: string) => void;
 }
 
@@ -92,9 +92,9 @@ export async function injectDatanodeFaults(
   datanodes: readonly FaultyDatanode[],
   options: SoakFaultOptions,
 ): Promise<void> {
-  const { random, goesOn, log } = options;
+  const { random, shouldContinue, log } = options;
   const faults = rounds([...Object.entries(PROBLEM_KINDS), ...Object.entries(DEATHS)], random);
-  while (goesOn()) {
+  while (shouldContinue()) {
     const [name, happens] = faults.next().value;
     const datanode = datanodes[random.below(datanodes.length - (name in DEATHS ? 1 : 0))]!;
     log(`${datanode.name} ${name}`);
@@ -109,9 +109,9 @@ export async function injectDatanodeFaults(
  */
 export async function injectNamenodeFaults(
   cluster: ProcessCluster,
-  { random, goesOn, log }: SoakFaultOptions,
+  { random, shouldContinue, log }: SoakFaultOptions,
 ): Promise<void> {
-  while (goesOn()) {
+  while (shouldContinue()) {
     await pause(2000 + random.below(5000));
     const { namenodes } = cluster.now();
     const serving = await Promise.all(namenodes.map(({ http }) => isHealthy(http)));

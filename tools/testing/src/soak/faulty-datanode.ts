@@ -64,10 +64,10 @@ export class FaultyDatanode {
     this.child = child;
     running.add(child);
     this.ended = once(child, 'exit').then(() => running.delete(child));
-    await until(`${this.name} serves`, () => this.says('datanode serves', from), TIMEOUT_MS);
+    await until(`${this.name} serves`, () => this.hasLogged('datanode serves', from), TIMEOUT_MS);
   }
 
-  private says(text: string, from: number): boolean {
+  private hasLogged(text: string, from: number): boolean {
     return existsSync(this.log) && readFileSync(this.log).includes(text, from);
   }
 

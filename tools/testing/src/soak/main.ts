@@ -39,10 +39,10 @@ const SETTINGS = {
 
 const begunMs = performance.now();
 const seconds = (): string => ((performance.now() - begunMs) / 1000).toFixed(0).padStart(5);
-const say = (text: string): void => {
+const printLine = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
-const log = (text: string): void => say(`${seconds()} s  ${text}`);
+const log = (text: string): void => printLine(`${seconds()} s  ${text}`);
 
 for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(1));
 
@@ -70,7 +70,7 @@ const samples = (): (ProcessResourceSample | undefined)[] =>
   [...cluster.now().namenodes, ...datanodes].map(({ pid }) => sampleProcessResources(pid));
 
 /** Runs traffic and faults. Prints a row of the table from time to time. */
-async function soak(goesOn: () => boolean): Promise<void> {
+async function soak(shouldContinue: () => boolean): Promise<void> {
   let broken = false;
   const breaking = async (work: Promise<void>): Promise<void> => {
     try {
@@ -80,10 +80,10 @@ async function soak(goesOn: () => boolean): Promise<void> {
       throw error;
     }
   };
-  const still = (): boolean => !broken && goesOn();
+  const still = (): boolean => !broken && shouldContinue();
   const optionsOf = (whose: string): SoakFaultOptions => ({
     random: seededRandom(`${seed}/${whose}`),
-    goesOn: still,
+    shouldContinue: still,
     log,
   });
   let number = 0;
@@ -92,7 +92,7 @@ async function soak(goesOn: () => boolean): Promise<void> {
     return new SoakWorker(client, web, seededRandom(`${seed}/${lane}`), all, tally, () => number++, log);
   });
   const sampling = setInterval(
-    () => say(formatResourceSampleRow(`${seconds()} s`, samples())),
+    () => printLine(formatResourceSampleRow(`${seconds()} s`, samples())),
     (Number(minutes) * 60_000) / SAMPLES,
   );
   const parts = [
@@ -124,22 +124,22 @@ async function run(): Promise<void> {
   await until('all datanodes serve', allServe);
   const names = [...cluster.description.namenodes.map(({ id }) => id), ...datanodes.map(({ name }) => name)];
   log('MiB of memory and descriptors of each daemon');
-  say(formatResourceSampleRow('', names));
+  printLine(formatResourceSampleRow('', names));
   const before = samples();
-  say(formatResourceSampleRow('begin', before));
+  printLine(formatResourceSampleRow('begin', before));
   const endMs = performance.now() + Number(minutes) * 60_000;
   await soak(() => performance.now() < endMs);
   const { writes, reads, readBytes } = tally;
-  say(`ok ${writes} changes, ${reads} reads of ${Math.round(readBytes / 2 ** 20)} MiB: every byte right`);
-  let unwell = '';
-  const isWell = async (): Promise<boolean> => {
-    unwell = await findUnhealthyBlocks(cluster);
-    return unwell === '';
+  printLine(`ok ${writes} changes, ${reads} reads of ${Math.round(readBytes / 2 ** 20)} MiB: every byte right`);
+  let healthProblems = '';
+  const isHealthy = async (): Promise<boolean> => {
+    healthProblems = await findUnhealthyBlocks(cluster);
+    return healthProblems === '';
   };
-  await until('every namenode finds every block well', isWell).finally(async () => {
-    if (unwell !== '') log(`${unwell}\n${await fsckCorruptBlockLines(cluster)}`);
+  await until('every namenode finds every block well', isHealthy).finally(async () => {
+    if (healthProblems !== '') log(`${healthProblems}\n${await fsckCorruptBlockLines(cluster)}`);
   });
-  say('ok every block has its replicas again');
+  printLine('ok every block has its replicas again');
   for (const client of clients.slice(1)) client.close();
   const isFlat = (): boolean =>
     samples().every((sample, index) => {
@@ -147,9 +147,9 @@ async function run(): Promise<void> {
       return sample !== undefined && sample.files <= files + MORE_FILES && sample.mib <= mib + MORE_MIB;
     });
   await until('memory and descriptors are given back', isFlat).finally(() =>
-    say(formatResourceSampleRow('end', samples())),
+    printLine(formatResourceSampleRow('end', samples())),
   );
-  say('ok nobody keeps memory or descriptors');
+  printLine('ok nobody keeps memory or descriptors');
 }
 
 try {

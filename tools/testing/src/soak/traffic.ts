@@ -50,8 +50,8 @@ export class SoakWorker {
     this.log = log;
   }
 
-  async run(goesOn: () => boolean): Promise<void> {
-    while (goesOn()) {
+  async run(shouldContinue: () => boolean): Promise<void> {
+    while (shouldContinue()) {
       if (this.random.below(3) === 0) await this.change();
       else await this.read(this.anyFile());
     }

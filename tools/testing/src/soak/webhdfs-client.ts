@@ -13,10 +13,10 @@ export class SoakWebHdfsClient {
 
   /** CREATE or APPEND. */
   async write(method: 'PUT' | 'POST', path: string, options: string, body: Buffer): Promise<void> {
-    const told = await fetch(`${this.root}${path}?${options}&${this.user}`, { method, redirect: 'manual' });
-    const to = told.headers.get('location');
-    if (to === null) throw new Error(`${method} ${path}: ${told.status} ${await told.text()}`);
-    await told.arrayBuffer();
+    const redirect = await fetch(`${this.root}${path}?${options}&${this.user}`, { method, redirect: 'manual' });
+    const to = redirect.headers.get('location');
+    if (to === null) throw new Error(`${method} ${path}: ${redirect.status} ${await redirect.text()}`);
+    await redirect.arrayBuffer();
     const answer = await fetch(to, { method, body: new Uint8Array(body) });
     const text = await answer.text();
     if (!answer.ok) throw new Error(`${method} ${path}: ${answer.status} ${text}`);

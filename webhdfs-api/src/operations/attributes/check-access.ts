@@ -15,9 +15,9 @@ export const checkAccess: MetadataOperation = {
   parameters: [parameters.fsAction],
   required: [parameters.fsAction],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const mode = bitsOf(query.get(parameters.fsAction) ?? '') as never;
-    const result = await ask('checkAccess', { path, mode });
+    const result = await call('checkAccess', { path, mode });
     return isFailure(result) ? result : EMPTY_RESPONSE_WITH_CHARSET;
   },
 };

@@ -9,8 +9,8 @@ export const getAclStatus: MetadataOperation = {
   summary: 'The access control list, without the entries that the permission bits already contain.',
   parameters: [],
   reply: aclStatusReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getAclStatus', { src: path });
+  async run({ path, call }) {
+    const result = await call('getAclStatus', { src: path });
     return isFailure(result) ? result : jsonResponse(aclStatusReply, aclStatusJson(result.result));
   },
 };

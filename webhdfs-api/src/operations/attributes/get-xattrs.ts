@@ -13,14 +13,14 @@ export const getXAttrs: MetadataOperation = {
   parameters: [parameters.xattrName, parameters.xattrEncoding],
   required: [parameters.xattrEncoding],
   reply: xattrsReply.schema,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const xAttrs: XAttrProto[] = [];
     for (const name of query.get(parameters.xattrName)) {
       const xattr = parseXAttrName(name);
       if (isFailure(xattr)) return xattr;
       xAttrs.push(xattr);
     }
-    const result = await ask('getXAttrs', { src: path, xAttrs });
+    const result = await call('getXAttrs', { src: path, xAttrs });
     if (isFailure(result)) return result;
     return jsonResponse(xattrsReply, xattrsJson(result.xAttrs, query.get(parameters.xattrEncoding) ?? 'TEXT'));
   },

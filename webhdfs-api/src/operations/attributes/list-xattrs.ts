@@ -9,8 +9,8 @@ export const listXAttrs: MetadataOperation = {
   summary: 'The names of the extended attributes, as a JSON array inside a string.',
   parameters: [],
   reply: xattrNamesReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('listXAttrs', { src: path });
+  async run({ path, call }) {
+    const result = await call('listXAttrs', { src: path });
     return isFailure(result) ? result : jsonResponse(xattrNamesReply, xattrNamesJson(result.xAttrs));
   },
 };

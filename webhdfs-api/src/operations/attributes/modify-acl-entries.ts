@@ -11,10 +11,10 @@ export const modifyAclEntries: MetadataOperation = {
   parameters: [parameters.aclSpec],
   required: [parameters.aclSpec],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const entries = parseAclSpec(query.get(parameters.aclSpec) ?? '', true);
     if (isFailure(entries)) return entries;
-    const result = await ask('modifyAclEntries', { src: path, aclSpec: aclToProto(entries) });
+    const result = await call('modifyAclEntries', { src: path, aclSpec: aclToProto(entries) });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

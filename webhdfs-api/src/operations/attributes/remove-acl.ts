@@ -8,8 +8,8 @@ export const removeAcl: MetadataOperation = {
   summary: 'Removes the access control list except the entries for owner, group and others.',
   parameters: [],
   reply: undefined,
-  async run({ path, call: ask }) {
-    const result = await ask('removeAcl', { src: path });
+  async run({ path, call }) {
+    const result = await call('removeAcl', { src: path });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -8,8 +8,8 @@ export const removeDefaultAcl: MetadataOperation = {
   summary: 'Removes the default access control list of a directory, which new files and directories in it inherit.',
   parameters: [],
   reply: undefined,
-  async run({ path, call: ask }) {
-    const result = await ask('removeDefaultAcl', { src: path });
+  async run({ path, call }) {
+    const result = await call('removeDefaultAcl', { src: path });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

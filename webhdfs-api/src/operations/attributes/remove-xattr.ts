@@ -11,10 +11,10 @@ export const removeXAttr: MetadataOperation = {
   parameters: [parameters.xattrName],
   required: [parameters.xattrName],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const xAttr = parseXAttrName(query.get(parameters.xattrName)[0] ?? '');
     if (isFailure(xAttr)) return xAttr;
-    const result = await ask('removeXAttr', { src: path, xAttr });
+    const result = await call('removeXAttr', { src: path, xAttr });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -10,13 +10,13 @@ export const setOwner: MetadataOperation = {
   summary: 'Sets the owner, the group or both.',
   parameters: [parameters.group, parameters.owner],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const username = query.get(parameters.owner);
     const groupname = query.get(parameters.group);
     if (username === undefined && groupname === undefined) {
       return failure('IllegalArgumentException', 'Both owner and group are empty.');
     }
-    const result = await ask('setOwner', { src: path, username, groupname });
+    const result = await call('setOwner', { src: path, username, groupname });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

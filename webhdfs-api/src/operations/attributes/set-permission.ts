@@ -10,9 +10,9 @@ export const setPermission: MetadataOperation = {
   summary: 'Sets the permission bits.',
   parameters: [parameters.permission],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const perm = query.get(parameters.permission) ?? DEFAULT_DIRECTORY_MODE;
-    const result = await ask('setPermission', { src: path, permission: { perm } });
+    const result = await call('setPermission', { src: path, permission: { perm } });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

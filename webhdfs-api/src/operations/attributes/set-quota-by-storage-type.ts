@@ -12,7 +12,7 @@ export const setQuotaByStorageType: MetadataOperation = {
   parameters: [parameters.storageSpaceQuota, parameters.storageType],
   required: [parameters.storageType],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const storagespaceQuota = query.get(parameters.storageSpaceQuota);
     const name = (query.get(parameters.storageType) ?? '').toUpperCase();
     const storageType =
@@ -21,7 +21,7 @@ export const setQuotaByStorageType: MetadataOperation = {
       const text = `No enum constant org.apache.hadoop.fs.StorageType.${name}`;
       return failure('IllegalArgumentException', text);
     }
-    const result = await ask('setQuota', {
+    const result = await call('setQuota', {
       path,
       namespaceQuota: parameters.namespaceQuota.fallback,
       storagespaceQuota,

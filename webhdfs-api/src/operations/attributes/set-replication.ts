@@ -10,9 +10,9 @@ export const setReplication: MetadataOperation = {
   summary: 'Sets the replication factor of a file. Returns false if the path is not a file.',
   parameters: [parameters.replication],
   reply: booleanReply.schema,
-  async run({ path, query, defaults, call: ask }) {
+  async run({ path, query, defaults, call }) {
     const replication = query.get(parameters.replication) ?? defaults.replication;
-    const result = await ask('setReplication', { src: path, replication });
+    const result = await call('setReplication', { src: path, replication });
     return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

@@ -9,9 +9,9 @@ export const setTimes: MetadataOperation = {
   summary: 'Sets the modification time and the access time.',
   parameters: [parameters.accessTime, parameters.modificationTime],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const mtime = query.get(parameters.modificationTime);
-    const result = await ask('setTimes', { src: path, mtime, atime: query.get(parameters.accessTime) });
+    const result = await call('setTimes', { src: path, mtime, atime: query.get(parameters.accessTime) });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

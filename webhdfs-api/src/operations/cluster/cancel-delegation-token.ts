@@ -11,10 +11,10 @@ export const cancelDelegationToken: MetadataOperation = {
   parameters: [parameters.token],
   required: [parameters.token],
   reply: undefined,
-  async run({ query, call: ask }) {
+  async run({ query, call }) {
     const token = tokenFromUrlString(query.get(parameters.token) ?? '');
     if (isFailure(token)) return token;
-    const result = await ask('cancelDelegationToken', { token });
+    const result = await call('cancelDelegationToken', { token });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -14,11 +14,11 @@ export const getDelegationToken: MetadataOperation = {
   summary: 'Creates a token that can be used instead of a password. Returns null when the server needs no tokens.',
   parameters: [parameters.renewer, parameters.tokenKind, parameters.tokenService],
   reply: tokenReply.schema,
-  async run({ user, isOverTls, query, call: ask }) {
+  async run({ user, isOverTls, query, call }) {
     if (query.get(parameters.delegation)) {
       return failure('IllegalArgumentException', 'delegation parameter is not null.');
     }
-    const result = await ask('getDelegationToken', { renewer: query.get(parameters.renewer) || user });
+    const result = await call('getDelegationToken', { renewer: query.get(parameters.renewer) || user });
     if (isFailure(result)) return result;
     const { token } = result;
     if (token === undefined) return jsonResponse(tokenReply, null);

@@ -9,8 +9,8 @@ export const getServerDefaults: MetadataOperation = {
   summary: 'The default settings for new files.',
   parameters: [],
   reply: serverDefaultsReply.schema,
-  async run({ call: ask }) {
-    const result = await ask('getServerDefaults', {});
+  async run({ call }) {
+    const result = await call('getServerDefaults', {});
     return isFailure(result) ? result : jsonResponse(serverDefaultsReply, serverDefaultsJson(result.serverDefaults));
   },
 };

@@ -9,8 +9,8 @@ export const getFsStatus: MetadataOperation = {
   summary: 'The total, used and free space of the file system.',
   parameters: [],
   reply: fsStatusReply.schema,
-  async run({ call: ask }) {
-    const result = await ask('getFsStats', {});
+  async run({ call }) {
+    const result = await call('getFsStats', {});
     return isFailure(result) ? result : jsonResponse(fsStatusReply, fsStatusJson(result));
   },
 };

@@ -14,10 +14,10 @@ export const renewDelegationToken: MetadataOperation = {
   parameters: [parameters.token],
   required: [parameters.token],
   reply: longReply.schema,
-  async run({ query, call: ask }) {
+  async run({ query, call }) {
     const token = tokenFromUrlString(query.get(parameters.token) ?? '');
     if (isFailure(token)) return token;
-    const result = await ask('renewDelegationToken', { token });
+    const result = await call('renewDelegationToken', { token });
     return isFailure(result) ? result : jsonResponse(longReply, result.newExpiryTime);
   },
 };

@@ -10,8 +10,8 @@ export const disableEcPolicy: MetadataOperation = {
   parameters: [parameters.ecPolicy],
   required: [parameters.ecPolicy],
   reply: undefined,
-  async run({ query, call: ask }) {
-    const result = await ask('disableErasureCodingPolicy', { ecPolicyName: query.get(parameters.ecPolicy) ?? '' });
+  async run({ query, call }) {
+    const result = await call('disableErasureCodingPolicy', { ecPolicyName: query.get(parameters.ecPolicy) ?? '' });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -9,8 +9,8 @@ export const getEcCodecs: MetadataOperation = {
   summary: 'The codecs for erasure coding, with the coders that implement them.',
   parameters: [],
   reply: ecCodecsReply.schema,
-  async run({ call: ask }) {
-    const result = await ask('getErasureCodingCodecs', {});
+  async run({ call }) {
+    const result = await call('getErasureCodingCodecs', {});
     if (isFailure(result)) return result;
     return jsonResponse(ecCodecsReply, new Map(result.codec.map(({ codec, coders }) => [codec, coders])));
   },

@@ -9,8 +9,8 @@ export const getEcPolicies: MetadataOperation = {
   summary: 'All erasure coding policies, and whether each is enabled.',
   parameters: [],
   reply: ecPoliciesReply.schema,
-  async run({ call: ask }) {
-    const result = await ask('getErasureCodingPolicies', {});
+  async run({ call }) {
+    const result = await call('getErasureCodingPolicies', {});
     return isFailure(result) ? result : jsonResponse(ecPoliciesReply, result.ecPolicies.map(ecPolicyInfoJson));
   },
 };

@@ -9,8 +9,8 @@ export const getEcPolicy: MetadataOperation = {
   summary: 'The erasure coding policy of a file or directory; null when its data is replicated.',
   parameters: [],
   reply: ecPolicyReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getErasureCodingPolicy', { src: path });
+  async run({ path, call }) {
+    const result = await call('getErasureCodingPolicy', { src: path });
     if (isFailure(result)) return result;
     return jsonResponse(ecPolicyReply, result.ecPolicy === undefined ? null : ecPolicyJson(result.ecPolicy));
   },

@@ -10,8 +10,8 @@ export const setEcPolicy: MetadataOperation = {
   parameters: [parameters.ecPolicy],
   required: [parameters.ecPolicy],
   reply: undefined,
-  async run({ path, query, call: ask }) {
-    const result = await ask('setErasureCodingPolicy', {
+  async run({ path, query, call }) {
+    const result = await call('setErasureCodingPolicy', {
       src: path,
       ecPolicyName: query.get(parameters.ecPolicy) ?? '',
     });

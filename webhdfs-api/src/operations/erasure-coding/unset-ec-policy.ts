@@ -8,8 +8,8 @@ export const unsetEcPolicy: MetadataOperation = {
   summary: 'Removes the erasure coding policy that was set for a directory.',
   parameters: [],
   reply: undefined,
-  async run({ path, call: ask }) {
-    const result = await ask('unsetErasureCodingPolicy', { src: path });
+  async run({ path, call }) {
+    const result = await call('unsetErasureCodingPolicy', { src: path });
     return isFailure(result) ? result : EMPTY_RESPONSE_WITH_CHARSET;
   },
 };

@@ -8,10 +8,10 @@ import type { MetadataRequest } from '../operation.js';
 export async function locateBlocksInRange({
   path,
   query,
-  call: ask,
+  call,
 }: MetadataRequest): Promise<LocatedBlocksProto | Failure> {
   const length = query.get(parameters.length) ?? Number.MAX_SAFE_INTEGER;
-  const result = await ask('getBlockLocations', { src: path, offset: query.get(parameters.offset), length });
+  const result = await call('getBlockLocations', { src: path, offset: query.get(parameters.offset), length });
   if (isFailure(result)) return result;
   return result.locations ?? failure('FileNotFoundException', `File does not exist: ${path}`);
 }

@@ -15,8 +15,8 @@ export const concat: MetadataOperation = {
   parameters: [parameters.sources],
   required: [parameters.sources],
   reply: undefined,
-  async run({ path, query, call: ask }) {
-    const result = await ask('concat', { trg: path, srcs: splitSources(query.get(parameters.sources) ?? '') });
+  async run({ path, query, call }) {
+    const result = await call('concat', { trg: path, srcs: splitSources(query.get(parameters.sources) ?? '') });
     return isFailure(result) ? result : EMPTY_RESPONSE_WITH_CHARSET;
   },
 };

@@ -11,9 +11,9 @@ export const truncate: MetadataOperation = {
   parameters: [parameters.newLength],
   required: [parameters.newLength],
   reply: booleanReply.schema,
-  async run({ path, query, clientName, call: ask }) {
+  async run({ path, query, clientName, call }) {
     const newLength = query.get(parameters.newLength) ?? 0;
-    const result = await ask('truncate', { src: path, newLength, clientName: clientName() });
+    const result = await call('truncate', { src: path, newLength, clientName: clientName() });
     return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

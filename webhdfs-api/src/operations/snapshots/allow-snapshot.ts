@@ -8,8 +8,8 @@ export const allowSnapshot: MetadataOperation = {
   summary: 'Allows snapshots of a directory.',
   parameters: [],
   reply: undefined,
-  async run({ path, call: ask }) {
-    const result = await ask('allowSnapshot', { snapshotRoot: path });
+  async run({ path, call }) {
+    const result = await call('allowSnapshot', { snapshotRoot: path });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -10,8 +10,8 @@ export const createSnapshot: MetadataOperation = {
   summary: 'Creates a snapshot of a directory and returns its path. The default name is made from the current time.',
   parameters: [parameters.snapshotName],
   reply: pathReply.schema,
-  async run({ path, query, call: ask }) {
-    const result = await ask('createSnapshot', {
+  async run({ path, query, call }) {
+    const result = await call('createSnapshot', {
       snapshotRoot: path,
       snapshotName: query.get(parameters.snapshotName),
     });

@@ -10,8 +10,8 @@ export const deleteSnapshot: MetadataOperation = {
   parameters: [parameters.snapshotName],
   required: [parameters.snapshotName],
   reply: undefined,
-  async run({ path, query, call: ask }) {
-    const result = await ask('deleteSnapshot', {
+  async run({ path, query, call }) {
+    const result = await call('deleteSnapshot', {
       snapshotRoot: path,
       snapshotName: query.get(parameters.snapshotName) ?? '',
     });

@@ -8,8 +8,8 @@ export const disallowSnapshot: MetadataOperation = {
   summary: 'Disallows snapshots of a directory. The directory must have no snapshots.',
   parameters: [],
   reply: undefined,
-  async run({ path, call: ask }) {
-    const result = await ask('disallowSnapshot', { snapshotRoot: path });
+  async run({ path, call }) {
+    const result = await call('disallowSnapshot', { snapshotRoot: path });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -15,9 +15,9 @@ export const getSnapshotDiffListing: MetadataOperation = {
     parameters.snapshotDiffIndex,
   ],
   reply: snapshotDiffPageReply.schema,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const startPath = Buffer.from(query.get(parameters.snapshotDiffStartPath) ?? '');
-    const result = await ask('getSnapshotDiffReportListing', {
+    const result = await call('getSnapshotDiffReportListing', {
       snapshotRoot: path,
       fromSnapshot: query.get(parameters.oldSnapshotName) ?? '',
       toSnapshot: query.get(parameters.snapshotName) ?? '',

@@ -10,8 +10,8 @@ export const getSnapshotDiff: MetadataOperation = {
   summary: 'The changes between two snapshots of a directory. A missing name stands for the current state.',
   parameters: [parameters.oldSnapshotName, parameters.snapshotName],
   reply: snapshotDiffReply.schema,
-  async run({ path, query, call: ask }) {
-    const result = await ask('getSnapshotDiffReport', {
+  async run({ path, query, call }) {
+    const result = await call('getSnapshotDiffReport', {
       snapshotRoot: path,
       fromSnapshot: query.get(parameters.oldSnapshotName) ?? '',
       toSnapshot: query.get(parameters.snapshotName) ?? '',

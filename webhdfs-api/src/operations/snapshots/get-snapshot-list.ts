@@ -9,8 +9,8 @@ export const getSnapshotList: MetadataOperation = {
   summary: 'The snapshots of a directory.',
   parameters: [],
   reply: snapshotsReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getSnapshotListing', { snapshotRoot: path });
+  async run({ path, call }) {
+    const result = await call('getSnapshotListing', { snapshotRoot: path });
     return isFailure(result) ? result : jsonResponse(snapshotsReply, snapshotsJson(result.snapshotList));
   },
 };

@@ -9,8 +9,8 @@ export const getSnapshottableDirectoryList: MetadataOperation = {
   summary: 'The snapshottable directories of the user, or all of them for a superuser. The path is ignored.',
   parameters: [],
   reply: snapshottableDirectoriesReply.schema,
-  async run({ call: ask }) {
-    const result = await ask('getSnapshottableDirListing', {});
+  async run({ call }) {
+    const result = await call('getSnapshottableDirListing', {});
     if (isFailure(result)) return result;
     return jsonResponse(snapshottableDirectoriesReply, snapshottableDirectoriesJson(result.snapshottableDirList));
   },

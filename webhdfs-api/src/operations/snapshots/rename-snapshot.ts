@@ -10,8 +10,8 @@ export const renameSnapshot: MetadataOperation = {
   parameters: [parameters.oldSnapshotName, parameters.snapshotName],
   required: [parameters.oldSnapshotName, parameters.snapshotName],
   reply: undefined,
-  async run({ path, query, call: ask }) {
-    const result = await ask('renameSnapshot', {
+  async run({ path, query, call }) {
+    const result = await call('renameSnapshot', {
       snapshotRoot: path,
       snapshotOldName: query.get(parameters.oldSnapshotName) ?? '',
       snapshotNewName: query.get(parameters.snapshotName) ?? '',

@@ -9,8 +9,8 @@ export const getAllStoragePolicy: MetadataOperation = {
   summary: 'All storage policies.',
   parameters: [],
   reply: storagePoliciesReply.schema,
-  async run({ call: ask }) {
-    const result = await ask('getStoragePolicies', {});
+  async run({ call }) {
+    const result = await call('getStoragePolicies', {});
     return isFailure(result) ? result : jsonResponse(storagePoliciesReply, result.policies.map(storagePolicyJson));
   },
 };

@@ -9,8 +9,8 @@ export const getStoragePolicy: MetadataOperation = {
   summary: 'The storage policy that applies to a file or directory.',
   parameters: [],
   reply: storagePolicyReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getStoragePolicy', { path });
+  async run({ path, call }) {
+    const result = await call('getStoragePolicy', { path });
     return isFailure(result) ? result : jsonResponse(storagePolicyReply, storagePolicyJson(result.storagePolicy));
   },
 };

@@ -8,8 +8,8 @@ export const satisfyStoragePolicy: MetadataOperation = {
   summary: 'Moves blocks to the storage types of their policy. Refused when the server does not support this.',
   parameters: [],
   reply: undefined,
-  async run({ path, call: ask }) {
-    const result = await ask('satisfyStoragePolicy', { src: path });
+  async run({ path, call }) {
+    const result = await call('satisfyStoragePolicy', { src: path });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

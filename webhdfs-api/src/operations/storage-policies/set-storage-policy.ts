@@ -10,10 +10,10 @@ export const setStoragePolicy: MetadataOperation = {
   summary: 'Sets the storage policy of a file or directory, which decides the storage types for its blocks.',
   parameters: [parameters.storagePolicy],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const policyName = query.get(parameters.storagePolicy);
     if (policyName === undefined) return failure('IllegalArgumentException', 'Storage policy name is empty.');
-    const result = await ask('setStoragePolicy', { src: path, policyName });
+    const result = await call('setStoragePolicy', { src: path, policyName });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -8,8 +8,8 @@ export const unsetStoragePolicy: MetadataOperation = {
   summary: 'Removes the storage policy that was set for a path. Then the policy of its parent applies.',
   parameters: [],
   reply: undefined,
-  async run({ path, call: ask }) {
-    const result = await ask('unsetStoragePolicy', { src: path });
+  async run({ path, call }) {
+    const result = await call('unsetStoragePolicy', { src: path });
     return isFailure(result) ? result : EMPTY_RESPONSE_WITH_CHARSET;
   },
 };

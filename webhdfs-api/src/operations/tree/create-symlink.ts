@@ -13,10 +13,10 @@ export const createSymlink: MetadataOperation = {
   parameters: [parameters.destination, parameters.createParent],
   required: [parameters.destination],
   reply: undefined,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const target = query.get(parameters.destination) ?? '';
     const createParent = query.get(parameters.createParent);
-    const result = await ask('createSymlink', { target, link: path, dirPerm: { perm: LINK_MODE }, createParent });
+    const result = await call('createSymlink', { target, link: path, dirPerm: { perm: LINK_MODE }, createParent });
     return isFailure(result) ? result : EMPTY_RESPONSE;
   },
 };

@@ -10,8 +10,8 @@ export const deletePath: MetadataOperation = {
   summary: 'Deletes a file or directory. Returns false when it does not exist.',
   parameters: [parameters.recursive],
   reply: booleanReply.schema,
-  async run({ path, query, call: ask }) {
-    const result = await ask('delete', { src: path, recursive: query.get(parameters.recursive) });
+  async run({ path, query, call }) {
+    const result = await call('delete', { src: path, recursive: query.get(parameters.recursive) });
     return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

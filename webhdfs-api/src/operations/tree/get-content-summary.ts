@@ -9,8 +9,8 @@ export const getContentSummary: MetadataOperation = {
   summary: 'The size of a file, or of everything in a directory and its subdirectories.',
   parameters: [],
   reply: contentSummaryReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getContentSummary', { path });
+  async run({ path, call }) {
+    const result = await call('getContentSummary', { path });
     return isFailure(result) ? result : jsonResponse(contentSummaryReply, contentSummaryJson(result.summary));
   },
 };

@@ -10,8 +10,8 @@ export const getFileLinkStatus: MetadataOperation = {
   summary: 'The status of a file or directory. For a symbolic link, the status of the link itself.',
   parameters: [],
   reply: fileStatusReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getFileLinkInfo', { src: path });
+  async run({ path, call }) {
+    const result = await call('getFileLinkInfo', { src: path });
     if (isFailure(result)) return result;
     if (result.fs === undefined) return failure('FileNotFoundException', `File does not exist: ${path}`);
     return jsonResponse(fileStatusReply, fileStatusJson(result.fs));

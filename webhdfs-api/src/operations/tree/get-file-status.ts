@@ -10,8 +10,8 @@ export const getFileStatus: MetadataOperation = {
   summary: 'The status of a file or directory.',
   parameters: [],
   reply: fileStatusReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getFileInfo', { src: path });
+  async run({ path, call }) {
+    const result = await call('getFileInfo', { src: path });
     if (isFailure(result)) return result;
     if (result.fs === undefined) return failure('FileNotFoundException', `File does not exist: ${path}`);
     return jsonResponse(fileStatusReply, fileStatusJson(result.fs));

@@ -9,8 +9,8 @@ export const getLinkTarget: MetadataOperation = {
   summary: 'The target of a symbolic link.',
   parameters: [],
   reply: pathReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getLinkTarget', { path });
+  async run({ path, call }) {
+    const result = await call('getLinkTarget', { path });
     return isFailure(result) ? result : jsonResponse(pathReply, result.targetPath ?? '');
   },
 };

@@ -9,8 +9,8 @@ export const getQuotaUsage: MetadataOperation = {
   summary: 'The quotas of a directory, and how much of them is used.',
   parameters: [],
   reply: quotaUsageReply.schema,
-  async run({ path, call: ask }) {
-    const result = await ask('getQuotaUsage', { path });
+  async run({ path, call }) {
+    const result = await call('getQuotaUsage', { path });
     return isFailure(result) ? result : jsonResponse(quotaUsageReply, quotaUsageJson(result.usage));
   },
 };

@@ -33,13 +33,13 @@ export const getTrashRoot: MetadataOperation = {
  * encryption zones, which need a key provider.
  */
 export async function findDirectoriesWithOwnTrash({
-  call: ask,
+  call,
 }: MetadataRequest): Promise<{ snapshottable: string[]; hasZones: boolean }> {
-  const defaultsResponse = await ask('getServerDefaults', {});
+  const defaultsResponse = await call('getServerDefaults', {});
   const { snapshotTrashRootEnabled, keyProviderUri } = isFailure(defaultsResponse)
     ? NO_DEFAULTS
     : defaultsResponse.serverDefaults;
-  const listed = snapshotTrashRootEnabled ? await ask('getSnapshottableDirListing', {}) : undefined;
+  const listed = snapshotTrashRootEnabled ? await call('getSnapshottableDirListing', {}) : undefined;
   const snapshottable = listed === undefined || isFailure(listed) ? [] : snapshottablePaths(listed);
   return { snapshottable, hasZones: Boolean(keyProviderUri) };
 }

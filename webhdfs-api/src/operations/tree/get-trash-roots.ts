@@ -34,10 +34,10 @@ export const getTrashRoots: MetadataOperation = {
 };
 
 /** Only superusers may list the encryption zones. */
-async function zonePaths({ call: ask }: MetadataRequest): Promise<string[]> {
+async function zonePaths({ call }: MetadataRequest): Promise<string[]> {
   const paths: string[] = [];
   for (let id = 0; ; ) {
-    const page = await ask('listEncryptionZones', { id });
+    const page = await call('listEncryptionZones', { id });
     if (isFailure(page)) return paths;
     for (const { path } of page.zones) paths.push(path);
     if (!page.hasMore) return paths;
@@ -45,8 +45,8 @@ async function zonePaths({ call: ask }: MetadataRequest): Promise<string[]> {
   }
 }
 
-async function findTrashRoot({ call: ask }: MetadataRequest, path: string): Promise<TrashRootJson[]> {
-  const result = await ask('getFileInfo', { src: path });
+async function findTrashRoot({ call }: MetadataRequest, path: string): Promise<TrashRootJson[]> {
+  const result = await call('getFileInfo', { src: path });
   return isFailure(result) || result.fs === undefined ? [] : [trashRootJson(path, result.fs)];
 }
 

@@ -10,11 +10,11 @@ export const mkdirs: MetadataOperation = {
   summary: 'Creates a directory and its missing parents.',
   parameters: [parameters.permission, parameters.unmaskedPermission],
   reply: booleanReply.schema,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const masked = { perm: query.get(parameters.permission) ?? DEFAULT_DIRECTORY_MODE };
     const perm = query.get(parameters.unmaskedPermission);
     const unmasked = perm === undefined ? undefined : { perm };
-    const result = await ask('mkdirs', { src: path, masked, createParent: true, unmasked });
+    const result = await call('mkdirs', { src: path, masked, createParent: true, unmasked });
     return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
   },
 };

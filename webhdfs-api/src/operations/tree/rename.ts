@@ -11,14 +11,14 @@ export const rename: MetadataOperation = {
   parameters: [parameters.destination, parameters.renameOptions],
   required: [parameters.destination],
   reply: booleanReply.schema,
-  async run({ path, query, call: ask }) {
+  async run({ path, query, call }) {
     const options = query.get(parameters.renameOptions);
     const target = { src: path, dst: query.get(parameters.destination) ?? '' };
     if (options.length === 0) {
-      const result = await ask('rename', target);
+      const result = await call('rename', target);
       return isFailure(result) ? result : jsonResponse(booleanReply, result.result);
     }
-    const result = await ask('rename2', {
+    const result = await call('rename2', {
       ...target,
       overwriteDest: options.includes('OVERWRITE'),
       moveToTrash: options.includes('TO_TRASH'),

@@ -164,10 +164,10 @@ test('a repeated call keeps its id and contains the number of the attempt', asyn
 });
 
 test('one-way calls are executed in order and get no response', async () => {
-  const heard: string[] = [];
+  const outcomes: string[] = [];
   const server = await serve({
     mkdirs: (call, { src }) => {
-      heard.push(src);
+      outcomes.push(src);
       call.end();
     },
     getFileInfo: (call) => call.reply({}),
@@ -178,7 +178,7 @@ test('one-way calls are executed in order and get no response', async () => {
   client.notify(protocols.client, 'mkdirs', mkdirs('/b'));
   assert.equal(client.inFlight, 0);
   await callAsync(client, protocols.client, 'getFileInfo', { src: '/' });
-  assert.deepEqual(heard, ['/a', '/b']);
+  assert.deepEqual(outcomes, ['/a', '/b']);
   assert.equal(server.stats.callsInFlight, 0);
 });
 
@@ -256,7 +256,7 @@ test('a reconnecting client pauses after a failure, and connects when the server
 
 test('a client disconnects from an unresponsive server, but waits for a slow one', async () => {
   const clock = new VirtualClock();
-  const witness = await connect((await serve({ msync: (call) => call.reply({}) })).port);
+  const otherClient = await connect((await serve({ msync: (call) => call.reply({}) })).port);
   let hangs = false;
   let requested = 0;
   const server = await serve({
@@ -279,7 +279,7 @@ test('a client disconnects from an unresponsive server, but waits for a slow one
   const pass = async (ms: number): Promise<void> => {
     for (let i = 0; i < ms; i += 10) {
       clock.advance(10);
-      for (let turns = 0; turns < 5; turns++) await callAsync(witness, protocols.client, 'msync', {});
+      for (let turns = 0; turns < 5; turns++) await callAsync(otherClient, protocols.client, 'msync', {});
     }
   };
   client.call(protocols.client, 'getPreferredBlockSize', { filename: '/probe' }, () => undefined, { isProbe: true });

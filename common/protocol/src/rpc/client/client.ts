@@ -387,10 +387,11 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
    * other calls wait, because the server may be busy with their responses. {@link watch} decides then.
    */
   private timedOut(calls: readonly Waiting[]): void {
-    const textOf = ({ name }: Waiting): string => `${this.name}: no response to ${name} in time`;
+    const timeoutMessage = ({ name }: Waiting): string => `${this.name}: no response to ${name} in time`;
     const fatal = calls.find(({ isProbe }) => !isProbe || this.owed === 0);
-    if (fatal !== undefined) this.end(failure('EOFException', `${textOf(fatal)}, so the connection was closed`));
-    for (const call of calls) call.done(failure('SocketTimeoutException', textOf(call)), NO_STATE_ID);
+    if (fatal !== undefined)
+      this.end(failure('EOFException', `${timeoutMessage(fatal)}, so the connection was closed`));
+    for (const call of calls) call.done(failure('SocketTimeoutException', timeoutMessage(call)), NO_STATE_ID);
   }
 
   /** The time of the next liveness probe of a silent server. */

@@ -71,7 +71,7 @@ export interface CallOptions {
   /** The span for which the call is made. Its server continues the trace. */
   readonly span?: Span | undefined;
   /**
-   * The response does not depend on the state that its state id identifies (access `uncoordinated`), so the client
+   * The response does not depend on the state that its state id identifies (an uncoordinated call), so the client
    * ignores that id.
    */
   readonly isStateless?: boolean;

@@ -60,7 +60,7 @@ const sasl = (message: RpcSaslProto): Buffer =>
   encodeRpcFrame({ callId: -33, retryCount: -1 }, (writer) => encodeRpcSaslProto(writer, message));
 
 /** The server's response to a client that sends raw bytes: the token of its challenge, or the class of the refusal. */
-async function heard(client: RawRpcClient): Promise<Uint8Array | string> {
+async function nextResponse(client: RawRpcClient): Promise<Uint8Array | string> {
   const response = await client.respond();
   if (response === null) return 'closed';
   if (response.header.status !== 0) return response.header.exceptionClassName ?? '';
@@ -115,10 +115,10 @@ test('clients that do not authenticate are refused before their first call', asy
       call,
     ]),
   ]) {
-    assert.equal(await heard(new RawRpcClient(server).send(...words)), REFUSED);
+    assert.equal(await nextResponse(new RawRpcClient(server).send(...words)), REFUSED);
   }
   const unproven = new RawRpcClient(server).send(encodeConnectionHeader(SASL), encodeContextFrame(), call);
-  assert.equal(await heard(unproven), 'org.apache.hadoop.ipc.RpcServerException');
+  assert.equal(await nextResponse(unproven), 'org.apache.hadoop.ipc.RpcServerException');
   assert.deepEqual(called, []);
 });
 
@@ -130,7 +130,7 @@ test("replayed authentication proofs are refused, and so is the server's own pro
       encodeConnectionHeader(SASL),
       sasl({ ...INITIATE, token: clientNonce }),
     );
-    const challenge = await heard(client);
+    const challenge = await nextResponse(client);
     assert.ok(typeof challenge !== 'string');
     return { client, challenge };
   };
@@ -149,9 +149,9 @@ test("replayed authentication proofs are refused, and so is the server's own pro
 
   const again = await open();
   assert.notDeepEqual(again.challenge, first.challenge);
-  assert.equal(await heard(respond(again.client, proof)), REFUSED);
+  assert.equal(await nextResponse(respond(again.client, proof)), REFUSED);
   const mirrored = await open();
-  assert.equal(await heard(respond(mirrored.client, mirrored.challenge.subarray(32))), REFUSED);
+  assert.equal(await nextResponse(respond(mirrored.client, mirrored.challenge.subarray(32))), REFUSED);
   assert.equal(called.length, 1);
 });
 
@@ -165,7 +165,7 @@ test('a client that has not identified itself gets little memory and little time
     encodeConnectionHeader(SASL),
     sasl({ ...INITIATE, token: new Uint8Array(32) }),
   );
-  assert.ok(typeof (await heard(slow)) !== 'string');
+  assert.ok(typeof (await nextResponse(slow)) !== 'string');
   clock.advance(25_000);
   await slow.end();
 });

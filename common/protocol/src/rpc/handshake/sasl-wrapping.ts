@@ -43,7 +43,7 @@ class Wrapping implements FrameSink {
   private readonly header: RequestHeaderView | ResponseHeaderView;
   private readonly inner: FrameReader;
   private clearBytes: number;
-  private goesOn = true;
+  private shouldContinue = true;
 
   constructor(connection: ProtectedConnection, options: SaslWrappingOptions) {
     this.connection = connection;
@@ -51,8 +51,8 @@ class Wrapping implements FrameSink {
     this.header = options.side === 'server' ? new RequestHeaderView() : new ResponseHeaderView();
     this.clearBytes = options.sendBuffer.writer.offset;
     const frame: FrameSink['frame'] = (buffer, start, end, own) => {
-      this.goesOn = connection.frame(buffer, start, end, own);
-      return this.goesOn;
+      this.shouldContinue = connection.frame(buffer, start, end, own);
+      return this.shouldContinue;
     };
     this.inner = new FrameReader({ frame }, options.frames.maxBytes);
   }
@@ -70,7 +70,7 @@ class Wrapping implements FrameSink {
       return false;
     }
     if (plain === null) return this.connection.frame(buffer, start, end, own);
-    if (this.inner.feed(plain, 0, plain.length)) return this.goesOn;
+    if (this.inner.feed(plain, 0, plain.length)) return this.shouldContinue;
     this.connection.layerFailed(new SaslError(`a frame is longer than ${this.inner.maxBytes} bytes`));
     return false;
   }

@@ -76,13 +76,13 @@ test("a response repeats the call's client id, call id and retry count, and has 
 
 test('the server reports every completed call, with the time it took and whether it failed', async () => {
   const clock = new VirtualClock();
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   const handle: Handle = (call, src) => {
     clock.advance(5);
     if (src === '/bad') call.fail(failure('FileNotFoundException', 'none'));
     else call.reply({});
   };
-  const onCall: RpcServerOptions['onCall'] = ({ name }, tookMs, failed) => void told.push([name, tookMs, failed]);
+  const onCall: RpcServerOptions['onCall'] = ({ name }, tookMs, failed) => void reported.push([name, tookMs, failed]);
   const server = await serve(handle, {}, { clock, onCall });
   const client = new RawRpcClient(server).send(
     encodeConnectionHeader(),
@@ -91,7 +91,7 @@ test('the server reports every completed call, with the time it took and whether
   );
   await client.respond();
   await client.send(encodeGetFileInfoCall(2, '/bad')).respond();
-  assert.deepEqual(told, [
+  assert.deepEqual(reported, [
     ['getFileInfo', 5, false],
     ['getFileInfo', 5, true],
   ]);
@@ -374,22 +374,24 @@ test('the server stops reading from a client that has too many open calls or doe
   const silent = await serve((each) => each.fail(failure('IOException', 'y'.repeat(100_000))), {
     maxPendingBytes: 1_000_000,
   });
-  const deaf = new RawRpcClient(silent).send(encodeConnectionHeader(), encodeContextFrame());
-  deaf.socket.pause();
+  const stalledClient = new RawRpcClient(silent).send(encodeConnectionHeader(), encodeContextFrame());
+  stalledClient.socket.pause();
   await new Promise<void>((blocked) => {
     const more = (): void => {
-      while (deaf.socket.writableLength < 1_000_000) deaf.socket.write(call);
+      while (stalledClient.socket.writableLength < 1_000_000) stalledClient.socket.write(call);
       const before = silent.stats.calls;
       setImmediate(() =>
-        deaf.socket.bytesWritten > 0 && before > 0 && silent.stats.calls === before ? settle(before) : more(),
+        stalledClient.socket.bytesWritten > 0 && before > 0 && silent.stats.calls === before ? settle(before) : more(),
       );
     };
     const settle = (before: number): void => {
-      setImmediate(() => (silent.stats.calls === before && deaf.socket.writableLength > 500_000 ? blocked() : more()));
+      setImmediate(() =>
+        silent.stats.calls === before && stalledClient.socket.writableLength > 500_000 ? blocked() : more(),
+      );
     };
     more();
   });
-  deaf.socket.destroy();
+  stalledClient.socket.destroy();
 });
 
 test('calls that were read together wait while the responses to earlier ones are unread', async () => {

@@ -59,9 +59,9 @@ test('a user with too many unanswered calls is not read from, while others are',
 
 test("a user's unread responses block only those connections of that user that have unread responses", async (t) => {
   const { server, calls, connect } = await serve(t, { maxPendingBytesPerUser: 1 << 20, maxPendingBytes: 1 << 30 });
-  const deaf = await connect('ann');
-  deaf.socket.pause();
-  deaf.send(encodeGetFileInfoCall(2, '/'), encodeGetFileInfoCall(3, '/'));
+  const stalledClient = await connect('ann');
+  stalledClient.socket.pause();
+  stalledClient.send(encodeGetFileInfoCall(2, '/'), encodeGetFileInfoCall(3, '/'));
   await until(() => calls.length === 3);
   await connect('ann');
   const [answered, held, orphan, other] = calls;
@@ -71,9 +71,9 @@ test("a user's unread responses block only those connections of that user that h
     isResumed = true;
   };
   assert.deepEqual([held?.holdWhileUnread(resume), other?.holdWhileUnread(resume)], [true, false]);
-  deaf.socket.resume();
+  stalledClient.socket.resume();
   await until(() => isResumed);
-  deaf.socket.destroy();
+  stalledClient.socket.destroy();
   await until(() => server.stats.connections === 1);
   assert.ok(orphan?.holdWhileUnread(assert.fail) && orphan.answered, 'the call of a client that is gone ends');
   const load = server.users.byUser.get('ann');

@@ -5,7 +5,7 @@ import { ConfirmChangeDialog, PermissionGatedButton, showDialog, showNotificatio
 /** Safe mode, in which the namespace is read-only. */
 export function SafeModeSection({ state }: { readonly state: ClusterOverview['safeMode'] }) {
   const on = state !== null;
-  const ask = () =>
+  const openConfirmation = () =>
     showDialog(
       <ConfirmChangeDialog
         title={on ? 'Leave safe mode?' : 'Enter safe mode?'}
@@ -29,7 +29,7 @@ export function SafeModeSection({ state }: { readonly state: ClusterOverview['sa
           {state?.text ?? 'Safe mode is off. In safe mode, the file system is read-only.'}
         </p>
       </div>
-      <PermissionGatedButton refusal={superuserRequiredReason()} onClick={ask}>
+      <PermissionGatedButton refusal={superuserRequiredReason()} onClick={openConfirmation}>
         {on ? 'Leave safe mode' : 'Enter safe mode'}
       </PermissionGatedButton>
     </section>

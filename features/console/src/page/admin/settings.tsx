@@ -6,8 +6,8 @@ import { formatCountWithNoun, useRequest } from '../shared/index.js';
 export function NamenodeSettingsSection() {
   const [filter, setFilter] = useState('');
   const [all, setAll] = useState(false);
-  type Answer = { readonly namenode: string; readonly settings: readonly EffectiveSetting[] };
-  const { value, failure } = useRequest(() => getJson<Answer>('/settings'), ['']);
+  type SettingsResponse = { readonly namenode: string; readonly settings: readonly EffectiveSetting[] };
+  const { value, failure } = useRequest(() => getJson<SettingsResponse>('/settings'), ['']);
   const settings = value?.settings ?? [];
   const wanted = filter.trim().toLowerCase();
   const shown = settings.filter(

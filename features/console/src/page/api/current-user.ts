@@ -13,11 +13,11 @@ export const currentUser = signal<Me | undefined>(undefined);
 /** Keeps {@link currentUser} up to date when the reader acts as another user. */
 export function watchCurrentUser(): void {
   effect(() => {
-    const asked = actingUserName.value;
+    const requestedUser = actingUserName.value;
     currentUser.value = undefined;
     getJson<Me>('/me').then(
       (found) => {
-        if (actingUserName.peek() === asked) currentUser.value = found;
+        if (actingUserName.peek() === requestedUser) currentUser.value = found;
       },
       // Other requests of the page report the failure.
       () => undefined,

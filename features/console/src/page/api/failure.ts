@@ -17,10 +17,10 @@ export class Refusal extends Error {
 export async function throwIfErrorResponse(response: Response): Promise<void> {
   if (response.ok) return;
   const text = await response.text();
-  const told = remoteException(text);
-  if (told === undefined)
+  const remote = remoteException(text);
+  if (remote === undefined)
     throw new Refusal('', text.trim() || `${response.status} ${response.statusText}`, response.status);
-  throw new Refusal(told.exception, told.message, response.status);
+  throw new Refusal(remote.exception, remote.message, response.status);
 }
 
 function remoteException(text: string): { exception: string; message: string } | undefined {

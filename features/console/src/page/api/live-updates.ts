@@ -28,7 +28,7 @@ export function subscribeToLiveUpdates(): void {
     const from = namenodeOrigin.value;
     let timer: ReturnType<typeof setTimeout> | undefined;
     let events: EventSource | undefined;
-    const heard = () => {
+    const noteActivity = () => {
       isOverviewStale.value = false;
       pauseMs = PAUSE_MS;
       clearTimeout(timer);
@@ -53,11 +53,11 @@ export function subscribeToLiveUpdates(): void {
       source.onerror = failed;
       timer = setTimeout(failed, SILENCE_MS);
       source.addEventListener('overview', ({ data }) => {
-        heard();
+        noteActivity();
         show(JSON.parse(data) as ClusterOverview);
       });
       source.addEventListener('sample', ({ data }) => {
-        heard();
+        noteActivity();
         latestMetricsSample.value = JSON.parse(data) as MetricsSample;
       });
       source.addEventListener('datanodes', () => {

@@ -16,12 +16,12 @@ export const namenodeOrigin = signal(location.origin);
 export const connectionProblem = signal<ConnectionProblem | undefined>(undefined);
 
 let known: readonly string[] = [location.origin];
-let looking: Promise<void> | undefined;
+let pendingSearch: Promise<void> | undefined;
 
 /** The timeout of a namenode liveness probe. */
 const ALIVE_MS = 1500;
 const PAUSE_MS = 500;
-const LOOK_AGAIN_MS = 3000;
+const RETRY_INTERVAL_MS = 3000;
 const MAX_TRIES = 5;
 
 /** Records the origins of all namenodes, as listed in the overview, for failover. */
@@ -36,14 +36,17 @@ export function setKnownNamenodes(origins: readonly string[]): void {
  */
 export async function fetchFromNamenode(path: string, init: RequestInit = {}): Promise<Response> {
   for (let tries = 1; ; tries++) {
-    const asked = namenodeOrigin.value;
+    const requestedOrigin = namenodeOrigin.value;
     try {
-      const response = await fetch(asked + path, { ...init, credentials: credentialsModeFor(asked) });
-      if (response.status === 401) showLoginPage(asked);
+      const response = await fetch(requestedOrigin + path, {
+        ...init,
+        credentials: credentialsModeFor(requestedOrigin),
+      });
+      if (response.status === 401) showLoginPage(requestedOrigin);
       return response;
     } catch (error) {
       if (init.signal?.aborted || tries === MAX_TRIES) throw error;
-      await failOverToLiveNamenode(asked);
+      await failOverToLiveNamenode(requestedOrigin);
       if ((init.method ?? 'GET') !== 'GET')
         throw new Error('The connection to the namenode was lost. Check whether the change was applied.');
     }
@@ -53,10 +56,10 @@ export async function fetchFromNamenode(path: string, init: RequestInit = {}): P
 /** Searches for a responsive namenode until one is found. */
 export function failOverToLiveNamenode(lost: string): Promise<void> {
   if (namenodeOrigin.value !== lost) return Promise.resolve();
-  looking ??= findNamenode(lost).finally(() => {
-    looking = undefined;
+  pendingSearch ??= findNamenode(lost).finally(() => {
+    pendingSearch = undefined;
   });
-  return looking;
+  return pendingSearch;
 }
 
 async function findNamenode(lost: string): Promise<void> {
@@ -82,7 +85,7 @@ async function findNamenode(lost: string): Promise<void> {
 async function waitFor(lost: string): Promise<void> {
   while (connectionProblem.value?.lost === hostOf(lost)) {
     if (await lives(lost)) connectionProblem.value = undefined;
-    else await pause(LOOK_AGAIN_MS);
+    else await pause(RETRY_INTERVAL_MS);
   }
 }
 

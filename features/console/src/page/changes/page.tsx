@@ -45,7 +45,7 @@ export function ChangesPage() {
   );
 }
 
-interface OpenFilesAnswer {
+interface OpenFilesResponse {
   readonly files: readonly { readonly path: string; readonly client: string | null; readonly machine: string | null }[];
   readonly complete: boolean;
 }
@@ -53,7 +53,7 @@ interface OpenFilesAnswer {
 function OpenFiles({ path }: { readonly path: string }) {
   const ticks = useRefreshTick(READ_EVERY_MS);
   const { value, failure } = useRequest(
-    () => getJson<OpenFilesAnswer>(`/open-files?${new URLSearchParams({ path })}`),
+    () => getJson<OpenFilesResponse>(`/open-files?${new URLSearchParams({ path })}`),
     [path, ticks],
   );
   const files = value?.files ?? [];

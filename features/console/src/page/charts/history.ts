@@ -11,10 +11,10 @@ const READ_EVERY_MS = 60_000;
 export function useMetricsHistory(range: HistoryTimeRange): TimeSeriesData | undefined {
   const [found, setFound] = useState<TimeSeriesData & { readonly range: HistoryTimeRange }>();
   useEffect(() => {
-    let current = true;
+    let isCurrent = true;
     const read = async () => {
       const history = await getJson<MetricsHistory>(`/history?range=${range}&points=${POINTS}`);
-      if (current) setFound({ ...historyToTimeSeries(history), range });
+      if (isCurrent) setFound({ ...historyToTimeSeries(history), range });
     };
     // The charts keep their data. The banner above the page reports the unresponsive namenode.
     const attempt = () => void read().catch(() => undefined);
@@ -26,7 +26,7 @@ export function useMetricsHistory(range: HistoryTimeRange): TimeSeriesData | und
         setFound((before) => (before?.range === range ? { ...appendSample(before, newest), range } : before));
     });
     return () => {
-      current = false;
+      isCurrent = false;
       clearInterval(timer);
       stop();
     };

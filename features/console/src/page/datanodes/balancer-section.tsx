@@ -6,16 +6,16 @@ const READ_EVERY_MS = 5000;
 
 /** The spread of disk usage across datanodes, and the balancer's controls. */
 export function BalancerSection() {
-  const [asked, setAsked] = useState(0);
+  const [refreshCount, setRefreshCount] = useState(0);
   const [threshold, setThreshold] = useState('10');
   const ticks = useRefreshTick(READ_EVERY_MS);
-  const { value, failure } = useRequest(() => getJson<BalancerStatus>('/balance'), ['', ticks, asked]);
+  const { value, failure } = useRequest(() => getJson<BalancerStatus>('/balance'), ['', ticks, refreshCount]);
   if (failure !== undefined) return <p class="failure">{failure}</p>;
   if (value === undefined) return null;
   const { running, spreadPercent: spread, result } = value;
   const run = async () => {
     await postJson('/balance', running ? { run: false } : { run: true, threshold: Number(threshold) });
-    setAsked(asked + 1);
+    setRefreshCount(refreshCount + 1);
   };
   return (
     <section class="balance" aria-labelledby="balance-title">

@@ -14,13 +14,13 @@ const ADMIN_STATES = ['decommissioning', 'decommissioned', 'entering-maintenance
 
 /** The datanodes page: usage, load, health and admin actions. */
 export function DatanodesPage() {
-  const [asked, setAsked] = useState(0);
+  const [refreshCount, setRefreshCount] = useState(0);
   const [chosen, setChosen] = useState<ReadonlySet<string>>(new Set());
   const [filter, setFilter] = useState('');
   const ticks = useRefreshTick(READ_EVERY_MS);
   const { value, failure } = useRequest(
     () => getJson<{ atMs: number; datanodes: readonly DatanodeStatus[] }>('/datanodes'),
-    ['', ticks, asked, datanodeChangeCounter.value],
+    ['', ticks, refreshCount, datanodeChangeCounter.value],
   );
   if (value === undefined) return <p class={failure === undefined ? 'empty' : 'failure page-failure'}>{failure}</p>;
   const all = value.datanodes;
@@ -30,7 +30,7 @@ export function DatanodesPage() {
   );
   const acted = () => {
     setChosen(new Set());
-    setAsked(asked + 1);
+    setRefreshCount(refreshCount + 1);
   };
   return (
     <div class="page">
@@ -83,6 +83,6 @@ function summaryOf(nodes: readonly DatanodeStatus[]): string {
       (state) => [nodes.filter(({ admin }) => admin === state).length, state.replace('-', ' ')] as const,
     ),
   ] as const;
-  const told = others.filter(([number]) => number > 0).map(([number, text]) => `${number} ${text}`);
-  return nodes.length === 0 ? 'none registered' : [formatCountWithNoun(nodes.length, 'datanode'), ...told].join(', ');
+  const labels = others.filter(([number]) => number > 0).map(([number, text]) => `${number} ${text}`);
+  return nodes.length === 0 ? 'none registered' : [formatCountWithNoun(nodes.length, 'datanode'), ...labels].join(', ');
 }

@@ -10,10 +10,10 @@ interface Explained {
 /** What a user may do at the path, and which policy, ACL or mode decides. */
 export function EffectiveAccessSection({ path }: DetailsSectionProps) {
   const [named, setNamed] = useState<string>();
-  const [answer, setAnswer] = useState<Explained & { readonly path: string; readonly user: string }>();
+  const [explanation, setExplanation] = useState<Explained & { readonly path: string; readonly user: string }>();
   const user = named ?? currentUser.value?.user ?? '';
   const check = async () => {
-    setAnswer({ ...(await getJson<Explained>(`/access?${new URLSearchParams({ user, path })}`)), path, user });
+    setExplanation({ ...(await getJson<Explained>(`/access?${new URLSearchParams({ user, path })}`)), path, user });
   };
   return (
     <CollapsibleSection title="Effective permissions" summary="">
@@ -29,10 +29,10 @@ export function EffectiveAccessSection({ path }: DetailsSectionProps) {
           />
         </label>
       </InlineSaveForm>
-      {answer?.path === path &&
-        answer.actions.map(({ action, allowed, reason }) => (
+      {explanation?.path === path &&
+        explanation.actions.map(({ action, allowed, reason }) => (
           <p key={action}>
-            {answer.user} {allowed ? 'may' : 'may not'} {action} it: <span class="muted">{reason}</span>
+            {explanation.user} {allowed ? 'may' : 'may not'} {action} it: <span class="muted">{reason}</span>
           </p>
         ))}
     </CollapsibleSection>

@@ -14,8 +14,8 @@ const INHERITED = '';
 
 /** The erasure coding policy that new files of a directory get. */
 export function ErasureCodingSection({ path, status, refusals, changed }: DetailsSectionProps) {
-  type Answer = { ErasureCodingPolicies: { ErasureCodingPolicyInfo: readonly PolicyInfo[] } };
-  const { value, failure } = useRequest(() => callWebHdfs<Answer>('GET', 'GETECPOLICIES', '/'), ['', status]);
+  type PoliciesResponse = { ErasureCodingPolicies: { ErasureCodingPolicyInfo: readonly PolicyInfo[] } };
+  const { value, failure } = useRequest(() => callWebHdfs<PoliciesResponse>('GET', 'GETECPOLICIES', '/'), ['', status]);
   const policies =
     value?.ErasureCodingPolicies.ErasureCodingPolicyInfo.filter(({ state }) => state !== 'REMOVED') ?? [];
   const present = status.ecPolicyObj?.name ?? REPLICATION;

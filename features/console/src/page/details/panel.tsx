@@ -98,8 +98,11 @@ function Sections(props: DetailsSectionProps) {
 }
 
 function Owners({ path }: { readonly path: string }) {
-  type Answer = { readonly owners: readonly MountPointOwner[] };
-  const { value } = useRequest(() => getJson<Answer>(`/federation/owners?${new URLSearchParams({ path })}`), [path]);
+  type OwnersResponse = { readonly owners: readonly MountPointOwner[] };
+  const { value } = useRequest(
+    () => getJson<OwnersResponse>(`/federation/owners?${new URLSearchParams({ path })}`),
+    [path],
+  );
   return <Fact name="Nameservice">{value && <a href="/federation">{formatOwningNameservices(value.owners)}</a>}</Fact>;
 }
 

@@ -6,8 +6,8 @@ import { callWebHdfs } from '../api/index.js';
  * @throws Refusal
  */
 export async function readXAttrs(path: string): Promise<ReadonlyMap<string, string>> {
-  type Answer = { readonly XAttrs: readonly { readonly name: string; readonly value: string | null }[] };
-  const { XAttrs } = await callWebHdfs<Answer>('GET', 'GETXATTRS', path, { encoding: 'hex' });
+  type XAttrsResponse = { readonly XAttrs: readonly { readonly name: string; readonly value: string | null }[] };
+  const { XAttrs } = await callWebHdfs<XAttrsResponse>('GET', 'GETXATTRS', path, { encoding: 'hex' });
   return new Map(XAttrs.map(({ name, value }) => [name, value === null ? '' : textOrHex(value)]));
 }
 

@@ -14,7 +14,7 @@ interface AdviceProps {
 
 /** The controller's recommendations. */
 export function FederationAdviceSection({ controller: { acts, advice, spares }, changed }: AdviceProps) {
-  const ask = ({ id, action, reason }: FederationAdvice) =>
+  const openConfirmation = ({ id, action, reason }: FederationAdvice) =>
     showDialog(
       <Dialog title={action} action="Apply" run={() => postJson('/federation/follow', { id }).then(changed)}>
         <p>{reason}</p>
@@ -34,7 +34,7 @@ export function FederationAdviceSection({ controller: { acts, advice, spares }, 
                 <PermissionGatedButton
                   refusal={superuserRequiredReason()}
                   aria-label={`Apply: ${each.action}`}
-                  onClick={() => ask(each)}
+                  onClick={() => openConfirmation(each)}
                 >
                   Apply
                 </PermissionGatedButton>

@@ -8,7 +8,7 @@ interface MovesProps {
 
 /** The moves that run or wait, and then those that have ended, newest first. */
 export function SubtreeMovesSection({ moves, changed }: MovesProps) {
-  const askCancel = ({ id, path }: SubtreeMove) =>
+  const confirmCancel = ({ id, path }: SubtreeMove) =>
     showDialog(
       <Dialog
         title={`Stop moving ${path}?`}
@@ -39,7 +39,7 @@ export function SubtreeMovesSection({ moves, changed }: MovesProps) {
               {move.problem !== null && <p class="muted">{move.problem}</p>}
             </div>
             {move.endedMs === null && (
-              <button type="button" aria-label={`Cancel the move of ${move.path}`} onClick={() => askCancel(move)}>
+              <button type="button" aria-label={`Cancel the move of ${move.path}`} onClick={() => confirmCancel(move)}>
                 Cancel
               </button>
             )}

@@ -59,7 +59,7 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
       </ul>
       {subtrees.length > 0 && (
         <ul aria-label="The hottest and largest subtrees">
-          {telling(subtrees)
+          {withoutAncestors(subtrees)
             .slice(0, SHOWN_SUBTREES)
             .map(({ path, calls, entries }) => (
               <li key={path}>
@@ -75,7 +75,7 @@ export function NameserviceCard({ federation, nameservice: { name, problem, load
 }
 
 /** Omits the directories that are only ancestors of another listed subtree. */
-function telling(subtrees: NameserviceStatus['subtrees']): NameserviceStatus['subtrees'] {
+function withoutAncestors(subtrees: NameserviceStatus['subtrees']): NameserviceStatus['subtrees'] {
   return subtrees.filter(
     (outer) =>
       !subtrees.some(

@@ -18,13 +18,13 @@ export function FederationPage() {
     () => getJson<FederationStatus>('/federation'),
     [actingUserName.value, ticks, changes],
   );
-  const askMove = (path: string) =>
+  const openMoveDialog = (path: string) =>
     now && showDialog(<SubtreeMoveDialog federation={now} path={path} done={changed} />);
   return (
     <div class="page federation">
       <header class="page-title">
         <h1>Federation</h1>
-        <PermissionGatedButton refusal={superuserRequiredReason()} onClick={() => askMove('')}>
+        <PermissionGatedButton refusal={superuserRequiredReason()} onClick={() => openMoveDialog('')}>
           Move a directory
         </PermissionGatedButton>
       </header>
@@ -44,7 +44,7 @@ export function FederationPage() {
             </div>
           </section>
           {now.hasPaths ? (
-            <MountPointsSection federation={now} askMove={askMove} />
+            <MountPointsSection federation={now} askMove={openMoveDialog} />
           ) : (
             <p class="muted">Only a superuser sees the mount points, the moves and the advice about directories.</p>
           )}

@@ -22,8 +22,8 @@ const SHOWN_BLOCKS = 300;
 export function BlockLocationsView({ path, status }: { readonly path: string; readonly status: FileStatus }) {
   const isStriped = status.ecPolicyObj !== undefined;
   const found = useRequest(async () => {
-    type Answer = { LocatedBlocks: { locatedBlocks: readonly LocatedBlock[] } };
-    return (await callWebHdfs<Answer>('GET', 'GET_BLOCK_LOCATIONS', path)).LocatedBlocks.locatedBlocks;
+    type BlocksResponse = { LocatedBlocks: { locatedBlocks: readonly LocatedBlock[] } };
+    return (await callWebHdfs<BlocksResponse>('GET', 'GET_BLOCK_LOCATIONS', path)).LocatedBlocks.locatedBlocks;
   }, [path, status.replication, status.ecPolicyObj?.name]);
   if (found.failure !== undefined) return <p class="failure">{found.failure}</p>;
   if (found.value === undefined) return null;

@@ -66,8 +66,8 @@ function confirmRemoval({ name, url }: NamenodeStatus, leader: NamenodeStatus): 
 
 /** The instructions for adding a namenode to the Raft group. */
 export function AddNamenodeSection() {
-  type Answer = { readonly steps: readonly string[]; readonly commands: readonly string[] };
-  const { value } = useRequest(() => getJson<Answer>('/members/new'), ['']);
+  type StepsResponse = { readonly steps: readonly string[]; readonly commands: readonly string[] };
+  const { value } = useRequest(() => getJson<StepsResponse>('/members/new'), ['']);
   if (value === undefined) return null;
   return (
     <CollapsibleSection title="Add a namenode">

@@ -14,26 +14,26 @@ async function all<T>(items: AsyncIterable<T>): Promise<T[]> {
   return found;
 }
 
-const textOf = async (codec: string, bytes: Uint8Array) =>
+const decompressText = async (codec: string, bytes: Uint8Array) =>
   Buffer.concat(await all(decompressChunks(codec, each(bytes.subarray(0, 7), bytes.subarray(7))))).toString();
 
 test('compressed text is read with all its members, and damage is reported', async () => {
-  assert.equal(await textOf('.gz', Buffer.concat([gzipSync('one\n'), gzipSync('two\n')])), 'one\ntwo\n');
-  assert.equal(await textOf('.deflate', deflateSync('one\n')), 'one\n');
+  assert.equal(await decompressText('.gz', Buffer.concat([gzipSync('one\n'), gzipSync('two\n')])), 'one\ntwo\n');
+  assert.equal(await decompressText('.deflate', deflateSync('one\n')), 'one\n');
   // A frame with one raw block.
-  assert.equal(await textOf('.zst', Buffer.from('28b52ffd20042100006f6e650a', 'hex')), 'one\n');
-  await assert.rejects(textOf('.gz', Buffer.from('this is plain text')), /not a valid \.gz file/);
+  assert.equal(await decompressText('.zst', Buffer.from('28b52ffd20042100006f6e650a', 'hex')), 'one\n');
+  await assert.rejects(decompressText('.gz', Buffer.from('this is plain text')), /not a valid \.gz file/);
   const long = gzipSync(Array.from({ length: 999 }, (_, at) => at).join());
-  await assert.rejects(textOf('.gz', long.subarray(0, 500)), /not a valid \.gz file/);
+  await assert.rejects(decompressText('.gz', long.subarray(0, 500)), /not a valid \.gz file/);
 });
 
 test('a small Zstandard input cannot allocate gigabytes', async () => {
   const frame = (window: string, block: string) =>
     Buffer.from(`28b52ffd00${window}${block.repeat(250)}0b000078`, 'hex');
   // Each block repeats one byte: once, or 2 million times. The window has 1 KiB, 8 MiB or 1 GiB.
-  assert.equal(await textOf('.zst', frame('00', '0a000078')), 'x'.repeat(251));
-  await assert.rejects(textOf('.zst', frame('a0', '0a000078')), /too much memory/);
-  await assert.rejects(textOf('.zst', frame('68', 'faffff78')), /too much memory/);
+  assert.equal(await decompressText('.zst', frame('00', '0a000078')), 'x'.repeat(251));
+  await assert.rejects(decompressText('.zst', frame('a0', '0a000078')), /too much memory/);
+  await assert.rejects(decompressText('.zst', frame('68', 'faffff78')), /too much memory/);
 });
 
 test('a search reports a line once, even if it spans chunks or is very long', async () => {

@@ -11,7 +11,7 @@ import type { PreviewProps } from './props.js';
 import { FileContentSearch } from './search.jsx';
 import { TextPreview } from './text.jsx';
 
-const LOOKED_AT_BYTES = 4096;
+const SNIFF_BYTES = 4096;
 
 const PREVIEWS = {
   parquet: ParquetPreview,
@@ -29,7 +29,7 @@ const SEARCHABLE = ['text', 'compressed', 'table', 'json'];
 export function Preview(props: PreviewProps) {
   const { path } = props;
   const start = useRequest(
-    async () => new Uint8Array(await (await readFileBytes(path, { length: LOOKED_AT_BYTES })).arrayBuffer()),
+    async () => new Uint8Array(await (await readFileBytes(path, { length: SNIFF_BYTES })).arrayBuffer()),
     [path],
   );
   if (start.failure !== undefined) return <p class="failure">{start.failure}</p>;

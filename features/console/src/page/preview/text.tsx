@@ -20,7 +20,7 @@ export function TextPreview({ path, status }: PreviewProps) {
   }, [text, follow]);
   const lengthBytes = Math.max(status.length, page.endBytes);
   const lastBytes = Math.max(0, lengthBytes - PAGE_BYTES);
-  const go = (to: number) => {
+  const seek = (to: number) => {
     setFollow(false);
     setAt(Math.min(Math.max(0, to), lastBytes));
     box.current?.scrollTo(0, 0);
@@ -30,16 +30,16 @@ export function TextPreview({ path, status }: PreviewProps) {
       <div class="preview-bar">
         {lengthBytes > PAGE_BYTES && (
           <>
-            <button type="button" disabled={at === 0} onClick={() => go(0)}>
+            <button type="button" disabled={at === 0} onClick={() => seek(0)}>
               Start
             </button>
-            <button type="button" disabled={at === 0} onClick={() => go(at - PAGE_BYTES)}>
+            <button type="button" disabled={at === 0} onClick={() => seek(at - PAGE_BYTES)}>
               Previous
             </button>
-            <button type="button" disabled={at >= lastBytes} onClick={() => go(at + PAGE_BYTES)}>
+            <button type="button" disabled={at >= lastBytes} onClick={() => seek(at + PAGE_BYTES)}>
               Next
             </button>
-            <button type="button" disabled={at >= lastBytes} onClick={() => go(lastBytes)}>
+            <button type="button" disabled={at >= lastBytes} onClick={() => seek(lastBytes)}>
               End
             </button>
             <span class="muted">
@@ -87,10 +87,10 @@ function useTextPage(path: string, at: number, follow: boolean): Page {
     let endBytes = at;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const read = async () => {
-      const answer = follow
+      const response = follow
         ? await readAppendedBytes(path, endBytes, stop.signal)
         : await readFileBytes(path, { offset: endBytes, length: PAGE_BYTES }, stop.signal);
-      const bytes = new Uint8Array(await answer.arrayBuffer());
+      const bytes = new Uint8Array(await response.arrayBuffer());
       endBytes += bytes.length;
       text = (text + decoder.decode(bytes, { stream: true })).slice(-KEPT_CHARACTERS);
       const same = bytes.length === 0;

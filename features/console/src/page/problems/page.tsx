@@ -31,11 +31,11 @@ const NO_FILES = { blocks: 0, files: 0, unreadableFiles: 0 };
 export function ProblemsPage() {
   const state = clusterHealth.value;
   const kinds = state?.sentences.map(({ kind }) => kind).join();
-  const answer = useRequest(
+  const response = useRequest(
     () => getJson<ProblemReport>('/problems?limit=500'),
     ['', useRefreshTick(READ_EVERY_MS), kinds],
   );
-  const value = isOverviewStale.value ? undefined : answer.value;
+  const value = isOverviewStale.value ? undefined : response.value;
   // Only a leader can list files. Without one, the causes are still known.
   const causes =
     value?.causes ??
@@ -58,7 +58,9 @@ export function ProblemsPage() {
           ))}
         </ul>
       )}
-      {answer.failure !== undefined && <p class="muted">The affected files cannot be listed now. {answer.failure}</p>}
+      {response.failure !== undefined && (
+        <p class="muted">The affected files cannot be listed now. {response.failure}</p>
+      )}
       {value && !known && (
         <Verdict level="warning">
           More files may be affected than is known yet. The <a href="/">overview</a> says why.

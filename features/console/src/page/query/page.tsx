@@ -11,7 +11,7 @@ interface Catalog {
 }
 
 /**
- * SQL over the namespace. The URL contains the query, so that it can be shared: `sql`, a preset `question`, or a `name`
+ * SQL over the namespace. The URL contains the query, so that it can be shared: `sql`, a preset `preset`, or a `name`
  * to search for, below `path`.
  */
 export function QueryPage() {
@@ -30,17 +30,17 @@ export function QueryPage() {
 
 function Workbench({ questions, tables }: Catalog) {
   const given = routeSearchParams.value;
-  const question = questions.find(({ name }) => name === given.get('question'));
-  const asked = useMemo((): SqlQueryRequest => {
+  const preset = questions.find(({ name }) => name === given.get('question'));
+  const request = useMemo((): SqlQueryRequest => {
     const name = given.get('name');
-    const sql = given.get('sql') ?? question?.sql ?? (name === null ? '' : buildNameSearchSql(name));
+    const sql = given.get('sql') ?? preset?.sql ?? (name === null ? '' : buildNameSearchSql(name));
     return { sql, path: given.get('path') || '/', snapshot: given.get('snapshot') ?? '' };
   }, [given]);
-  const [draft, setDraft] = useState(asked);
-  useEffect(() => setDraft(asked), [asked]);
+  const [draft, setDraft] = useState(request);
+  useEffect(() => setDraft(request), [request]);
   const [name, setName] = useState(given.get('name') ?? '');
-  const lacksSnapshot = question !== undefined && needsSnapshot(asked) && asked.snapshot === '';
-  const run = useSqlQuery(asked.sql === '' || lacksSnapshot ? undefined : asked);
+  const lacksSnapshot = preset !== undefined && needsSnapshot(request) && request.snapshot === '';
+  const run = useSqlQuery(request.sql === '' || lacksSnapshot ? undefined : request);
 
   const linkTo = (what: Readonly<Record<string, string>>) => {
     const { path, snapshot } = draft;
@@ -50,7 +50,7 @@ function Workbench({ questions, tables }: Catalog) {
     event.preventDefault();
     navigate(linkTo(what));
   };
-  const runDraft = submit(draft.sql === question?.sql ? { question: question.name } : { sql: draft.sql });
+  const runDraft = submit(draft.sql === preset?.sql ? { question: preset.name } : { sql: draft.sql });
   const field = (key: keyof SqlQueryRequest) => ({
     value: draft[key],
     spellcheck: false,
@@ -60,12 +60,7 @@ function Workbench({ questions, tables }: Catalog) {
     <>
       <nav class="questions" aria-label="Predefined queries">
         {questions.map((each) => (
-          <a
-            key={each.name}
-            href={linkTo({ question: each.name })}
-            title={each.summary}
-            aria-current={each === question}
-          >
+          <a key={each.name} href={linkTo({ question: each.name })} title={each.summary} aria-current={each === preset}>
             {each.name}
           </a>
         ))}
@@ -103,7 +98,7 @@ function Workbench({ questions, tables }: Catalog) {
           )}
         </div>
       </form>
-      {question !== undefined && <h2 class="question">{question.summary}</h2>}
+      {preset !== undefined && <h2 class="question">{preset.summary}</h2>}
       {lacksSnapshot && <p class="muted">Name a directory and one of its snapshots, and press Run.</p>}
       {run?.state === 'running' && (
         <div class="toolbar">
@@ -118,8 +113,8 @@ function Workbench({ questions, tables }: Catalog) {
           {run.failure}
         </pre>
       )}
-      {run?.state === 'answered' && <QueryResultTable answer={run.answer} tookMs={run.tookMs} bars={question?.bars} />}
-      <Tables tables={tables} open={asked.sql === ''} />
+      {run?.state === 'answered' && <QueryResultTable answer={run.answer} tookMs={run.tookMs} bars={preset?.bars} />}
+      <Tables tables={tables} open={request.sql === ''} />
     </>
   );
 }

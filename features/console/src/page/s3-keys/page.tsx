@@ -48,7 +48,7 @@ export function S3KeysPage() {
     setMade(await postJson<NewKey>('/s3-keys', { user: owner || undefined, lifetimeMs }));
     setChanges(changes + 1);
   };
-  const askRevoke = ({ accessKeyId, user }: Key) => {
+  const confirmRevoke = ({ accessKeyId, user }: Key) => {
     const revoke = async () => {
       await postJson('/s3-keys/revoke', { accessKeyId });
       showNotification(`${accessKeyId} is revoked.`);
@@ -118,7 +118,12 @@ export function S3KeysPage() {
             key.user,
             formatDateTime(key.createdMs),
             key.expiresMs === null ? 'never' : formatDateTime(key.expiresMs),
-            <button key="revoke" type="button" aria-label={`Revoke ${key.accessKeyId}`} onClick={() => askRevoke(key)}>
+            <button
+              key="revoke"
+              type="button"
+              aria-label={`Revoke ${key.accessKeyId}`}
+              onClick={() => confirmRevoke(key)}
+            >
               Revoke
             </button>,
           ])}

@@ -12,17 +12,17 @@ interface RequestState<T> {
  * @param about the first item identifies the subject: when it changes, the old response is discarded immediately
  */
 export function useRequest<T>(request: () => Promise<T>, about: readonly unknown[]): RequestState<T> {
-  const [answer, setAnswer] = useState<RequestState<T> & { readonly about: unknown }>();
+  const [state, setState] = useState<RequestState<T> & { readonly about: unknown }>();
   useEffect(() => {
-    let current = true;
-    const show = (found: RequestState<T>) => current && setAnswer({ ...found, about: about[0] });
+    let isCurrent = true;
+    const show = (found: RequestState<T>) => isCurrent && setState({ ...found, about: about[0] });
     request().then(
       (value) => show({ value, failure: undefined }),
       (error) => show({ value: undefined, failure: errorMessageOf(error) }),
     );
     return () => {
-      current = false;
+      isCurrent = false;
     };
   }, about);
-  return answer !== undefined && answer.about === about[0] ? answer : { value: undefined, failure: undefined };
+  return state !== undefined && state.about === about[0] ? state : { value: undefined, failure: undefined };
 }

@@ -3,8 +3,8 @@ import { formatBytes, formatCount, UsageBar, useRequest } from '../shared/index.
 
 /** The directories with a quota below a path, the fullest first. */
 export function DirectoryQuotaList({ path }: { readonly path: string }) {
-  type Answer = { readonly quotas: readonly (Quota & { readonly path: string })[] };
-  const { value } = useRequest(() => getJson<Answer>(`/quotas?${new URLSearchParams({ path })}`), [path]);
+  type QuotasResponse = { readonly quotas: readonly (Quota & { readonly path: string })[] };
+  const { value } = useRequest(() => getJson<QuotasResponse>(`/quotas?${new URLSearchParams({ path })}`), [path]);
   const quotas = value?.quotas ?? [];
   if (quotas.length === 0) return null;
   return (

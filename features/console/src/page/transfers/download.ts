@@ -77,7 +77,7 @@ function copyFile(from: string, to: string, lengthBytes: number, ended: () => vo
   });
 }
 
-const ASKED_AT_ONCE = 4;
+const CONCURRENT_REQUESTS = 4;
 /** How long a blob URL stays valid. The browser must start saving within this time. */
 const KEPT_MS = 60_000;
 
@@ -85,7 +85,7 @@ const KEPT_MS = 60_000;
 async function bytesIn(directory: string, entries: readonly FileStatus[]): Promise<number> {
   let bytes = entries.reduce((sum, { type, length }) => (type === 'FILE' ? sum + length : sum), 0);
   const directories = entries.filter(({ type }) => type === 'DIRECTORY');
-  const sums = mapConcurrentlyInOrder(directories, ASKED_AT_ONCE, ({ pathSuffix }) =>
+  const sums = mapConcurrentlyInOrder(directories, CONCURRENT_REQUESTS, ({ pathSuffix }) =>
     callWebHdfs<{ ContentSummary: { length: number } }>('GET', 'GETCONTENTSUMMARY', joinPath(directory, pathSuffix)),
   );
   for await (const { ContentSummary } of sums) bytes += ContentSummary.length;

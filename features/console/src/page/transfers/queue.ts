@@ -32,7 +32,7 @@ const all: FileTransfer[] = [];
 let lastId = 0;
 let running = 0;
 let next = 0;
-let told = false;
+let isReported = false;
 
 /** Incremented when a transfer changes, to trigger a render. */
 const version = signal(0);
@@ -116,10 +116,10 @@ async function run(transfer: FileTransfer): Promise<void> {
 }
 
 function show(): void {
-  if (told) return;
-  told = true;
+  if (isReported) return;
+  isReported = true;
   setTimeout(() => {
-    told = false;
+    isReported = false;
     version.value++;
   }, SHOW_EVERY_MS);
 }

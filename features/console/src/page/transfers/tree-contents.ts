@@ -40,7 +40,7 @@ export function readTreeContents(
     if (status.type === 'DIRECTORY') return async () => ({ name, lastModified });
     const open = () => readFileBytes(path, {}, signal);
     if (status.length > SMALL_BYTES) return async () => ({ name, lastModified, input: await open() });
-    return open().then(async (answer) => ({ name, lastModified, input: await answer.arrayBuffer() }));
+    return open().then(async (response) => ({ name, lastModified, input: await response.arrayBuffer() }));
   });
 }
 

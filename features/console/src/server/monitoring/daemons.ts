@@ -58,8 +58,8 @@ export async function fetchDaemonDetails(
 /** The metrics and the settings of a daemon, or why they are missing. The daemon hides the secrets in its settings. */
 export async function fetchDaemonDiagnostics(others: PeerHttpClient, daemon: MonitoredDaemon): Promise<object> {
   const page = async (path: string): Promise<readonly string[] | string | undefined> => {
-    const answer = await read(others, daemon, path);
-    return failureOf(answer) ?? answer?.body.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
+    const response = await read(others, daemon, path);
+    return failureOf(response) ?? response?.body.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
   };
   const [metrics, settings] = await Promise.all([page('/metrics'), daemon.role === 'journal' ? [] : page('/conf')]);
   return { ...daemon, metrics, settings };
@@ -73,17 +73,17 @@ function read(
   return others.read(http, path, role === 'namenode' ? undefined : 'own credentials');
 }
 
-function failureOf(answer: RelayedResponse | undefined): string | undefined {
-  if (answer === undefined) return 'The daemon does not respond.';
-  if (answer.status === 401 || answer.status === 403) return 'The daemon rejects the credentials of this namenode.';
-  return answer.status === 200 ? undefined : `The daemon responded with status ${answer.status}.`;
+function failureOf(response: RelayedResponse | undefined): string | undefined {
+  if (response === undefined) return 'The daemon does not respond.';
+  if (response.status === 401 || response.status === 403) return 'The daemon rejects the credentials of this namenode.';
+  return response.status === 200 ? undefined : `The daemon responded with status ${response.status}.`;
 }
 
 /** Undefined for a response of another shape. */
 function datanodeOf(body: string): (Pick<NodeDetailsJson, 'disks'> & { readonly startedMs: number }) | undefined {
   try {
-    const answer: unknown = JSON.parse(body);
-    const bean = Check(beans, answer) ? answer.beans[0] : undefined;
+    const response: unknown = JSON.parse(body);
+    const bean = Check(beans, response) ? response.beans[0] : undefined;
     const found: unknown = bean && JSON.parse(bean.VolumeInfo);
     if (bean === undefined || !Check(volumes, found)) return undefined;
     const disks = Object.entries(found).map(([path, { usedSpace, freeSpace, storageType, rfsCapacity }]) => ({

@@ -40,7 +40,7 @@ export class ClusterMonitor {
       file: options.monitoringFile,
       peers: () => others.namenodes,
       read: (address, path) =>
-        others.read(address, path).then((answer) => (answer?.status === 200 ? answer.body : undefined)),
+        others.read(address, path).then((response) => (response?.status === 200 ? response.body : undefined)),
     });
   }
 

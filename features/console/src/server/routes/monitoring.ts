@@ -104,8 +104,8 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
         if (daemon.role !== 'namenode') return monitor.charts.ofDatanode(name, range, watcher.nowMs) ?? NO_HISTORY;
         if (name === watcher.overview().answeredBy) return monitor.charts.ofNamenode(range, watcher.nowMs);
         const path = `${API_PATH_PREFIX}/node/history?${new URLSearchParams({ name, range })}`;
-        const answer = isForwarded ? undefined : await others.read(daemon.http, path);
-        return answer?.status === 200 ? JSON.parse(answer.body) : NO_HISTORY;
+        const response = isForwarded ? undefined : await others.read(daemon.http, path);
+        return response?.status === 200 ? JSON.parse(response.body) : NO_HISTORY;
       },
     }),
     defineGetRoute('/support-bundle', {
@@ -122,7 +122,7 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
         const names = new Set([query.node, ...[...unhealthy, ...datanodes].map((each) => each.name)]);
         names.delete('');
         const chosen = [...names].slice(0, BUNDLE_DATANODES);
-        const asked = daemons().filter((each) => each.role !== 'datanode' || chosen.includes(each.name));
+        const targets = daemons().filter((each) => each.role !== 'datanode' || chosen.includes(each.name));
         const chart = (range: 'hour' | 'day' | 'month') =>
           activity.history.columns(range, watcher.nowMs, BUNDLE_POINTS);
         return {
@@ -130,7 +130,7 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
           timeline: activity.timeline.events,
           datanodes,
           history: { hour: chart('hour'), day: chart('day'), month: chart('month') },
-          daemons: await Promise.all(asked.map((daemon) => fetchDaemonDiagnostics(others, daemon))),
+          daemons: await Promise.all(targets.map((daemon) => fetchDaemonDiagnostics(others, daemon))),
         };
       },
     }),

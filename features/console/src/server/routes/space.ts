@@ -20,7 +20,7 @@ const TOP = 100;
 
 export type SpaceUsageReader = (
   caller: Caller,
-  question: SpaceUsageQuery,
+  usageQuery: SpaceUsageQuery,
   done: (found: SpaceUsageReport | Failure) => void,
 ) => void;
 

@@ -21,8 +21,8 @@ export async function checkAccessibility(page: Page): Promise<void> {
       return (await (globalThis as unknown as { axe: Axe }).axe.run()).violations;
     });
     const serious = findings.filter(({ impact }) => impact === 'serious' || impact === 'critical');
-    const told = serious.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join('\n')}`);
-    assert.deepEqual(told, [], `${colorScheme} ${page.url()}`);
+    const descriptions = serious.map(({ id, nodes }) => `${id}: ${nodes.map(({ html }) => html).join('\n')}`);
+    assert.deepEqual(descriptions, [], `${colorScheme} ${page.url()}`);
   }
   await page.emulateMedia({ colorScheme: null });
 }

@@ -29,10 +29,10 @@ test('an operator follows advice, merges a directory, and learns that a nameserv
   await page.getByText(/^5 entries in/).waitFor();
   await checkAccessibility(page);
 
-  const asStranger = (path: string) => fetch(`http://${other.http}/api/v1/${path}user.name=ann`);
+  const fetchAsOtherUser = (path: string) => fetch(`http://${other.http}/api/v1/${path}user.name=ann`);
   await harness.hdfs('PUT', '/secret', 'SETPERMISSION&permission=700');
-  assert.doesNotMatch(await (await asStranger('federation?')).text(), /secret/);
-  assert.equal((await asStranger('federation/owners?path=/secret/1&')).status, 403);
+  assert.doesNotMatch(await (await fetchAsOtherUser('federation?')).text(), /secret/);
+  assert.equal((await fetchAsOtherUser('federation/owners?path=/secret/1&')).status, 403);
 
   await harness.open('/files/secret');
   await page.getByRole('button', { name: 'Details' }).click();

@@ -21,9 +21,8 @@ export class BrowserTestHarness {
     this.browser = browser;
     this.page = page;
     page.on('console', (message) => {
-      const asksWhetherItIsThere =
-        message.location().url.includes('op=GETFILESTATUS') && message.text().includes('404');
-      if (message.type() === 'error' && !asksWhetherItIsThere) {
+      const isExistenceCheck = message.location().url.includes('op=GETFILESTATUS') && message.text().includes('404');
+      if (message.type() === 'error' && !isExistenceCheck) {
         this.complaints.push(`${message.text()} ${message.location().url}`);
       }
     });

@@ -28,12 +28,12 @@ interface Laptop {
 /** Runs in the page. Resolves with the clock of the page when the first element that fits the selector is drawn. */
 function drawn(selector: string): Promise<number> {
   return new Promise((resolve) => {
-    const look = () => {
+    const poll = () => {
       if (document.querySelector(selector) === null) return;
       changes.disconnect();
       requestAnimationFrame(() => setTimeout(() => resolve(performance.now())));
     };
-    const changes = new MutationObserver(look);
+    const changes = new MutationObserver(poll);
     changes.observe(document, { childList: true, subtree: true });
   });
 }

@@ -49,12 +49,12 @@ async function take(browser: Browser, { path, file, size, theme }: Picture): Pro
 }
 
 /** Opens a browser that reaches a mock cluster at {@link ADDRESS}. */
-async function show(datanodes: number, look: (browser: Browser) => Promise<void>): Promise<void> {
+async function show(datanodes: number, capture: (browser: Browser) => Promise<void>): Promise<void> {
   if (chromiumPath === undefined) throw new Error('There is no Chromium here (apt install chromium).');
   const cluster = await startMockConsoleServer(datanodes, NOW_MS);
   const rule = `MAP ${new URL(ADDRESS).host} ${new URL(cluster.url).host}`;
   const browser = await chromium.launch({ executablePath: chromiumPath, args: [`--host-resolver-rules=${rule}`] });
-  await look(browser);
+  await capture(browser);
   await browser.close();
   await cluster.stop();
 }

@@ -41,7 +41,7 @@ export class CommonInodeColumns {
     this.depth.add(walk.depth);
     this.owner.add(tree.names.text(inode.owner));
     this.group.add(tree.names.text(inode.group));
-    this.mode.add(this.textOf(inode.mode));
+    this.mode.add(this.formatMode(inode.mode));
     this.modified.add(tree.federation?.timeOf(inode) ?? inode.mtimeMs);
     this.policy.add(this.policyOf(walk.policy));
     this.acl.add(formatInodeAcl(tree, inode));
@@ -57,7 +57,7 @@ export class CommonInodeColumns {
     return this.lastPolicyName;
   }
 
-  private textOf(mode: number): string {
+  private formatMode(mode: number): string {
     let text = this.modes.get(mode);
     if (text === undefined) {
       text = formatPermissionMode(mode);

@@ -14,7 +14,7 @@ export class ImageWriter {
   private readonly sink: (bytes: Uint8Array) => void;
   private readonly bytes = new ByteWriter(2 * PIECE_BYTES);
   private readonly sections: ImageSection[] = [];
-  private sunk = 0;
+  private flushedBytes = 0;
 
   /**
    * @param layout the layout version. The caller adds only what it supports.
@@ -53,16 +53,16 @@ export class ImageWriter {
     this.add(ImageSummary, { ondiskVersion: IMAGE_FILE_VERSION, layoutVersion: this.layout >>> 0, sections });
     this.bytes.uint32(this.position - start);
     this.flush();
-    return this.sunk;
+    return this.flushedBytes;
   }
 
   private get position(): number {
-    return this.sunk + this.bytes.offset;
+    return this.flushedBytes + this.bytes.offset;
   }
 
   private flush(): void {
     this.sink(this.bytes.written());
-    this.sunk += this.bytes.offset;
+    this.flushedBytes += this.bytes.offset;
     this.bytes.reset();
   }
 }

@@ -192,9 +192,9 @@ export class JournalNodeClient {
     name: Name,
     request: MessageOf<(typeof QJournalProtocolMethods)[Name]['request']>,
   ) {
-    const answer = await callOnNewConnection(this.env, this.address, QJOURNAL_PROTOCOL, name, request);
-    if (isFailure(answer)) throw new StartRefused(`journal node ${this.name}: ${answer.message.split('\n')[0]}`);
-    return answer;
+    const response = await callOnNewConnection(this.env, this.address, QJOURNAL_PROTOCOL, name, request);
+    if (isFailure(response)) throw new StartRefused(`journal node ${this.name}: ${response.message.split('\n')[0]}`);
+    return response;
   }
 
   private async *download(url: URL): AsyncGenerator<Uint8Array> {

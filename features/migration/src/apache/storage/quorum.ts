@@ -34,21 +34,21 @@ export class JournalQuorumClient {
     await this.promise(PERMANENT_FENCE_EPOCH);
   }
 
-  /** @param asked the nodes that must respond */
-  async isFenced(asked: 'majority' | 'all'): Promise<boolean> {
-    const needed = asked === 'all' ? this.nodes.length : this.majority;
-    return (await ask(this.nodes, needed, (node) => node.isFenced())).includes(true);
+  /** @param required the nodes that must respond */
+  async isFenced(required: 'majority' | 'all'): Promise<boolean> {
+    const needed = required === 'all' ? this.nodes.length : this.majority;
+    return (await callNodes(this.nodes, needed, (node) => node.isFenced())).includes(true);
   }
 
   /** True if any node has a transaction after `txid`. All nodes must respond. */
   async hasEditsAfter(txid: number): Promise<boolean> {
-    const segments = await ask(this.nodes, this.nodes.length, (node) => node.segmentsFrom(txid + 1));
+    const segments = await callNodes(this.nodes, this.nodes.length, (node) => node.segmentsFrom(txid + 1));
     return segments.flat().some(({ endTxid }) => endTxid > txid);
   }
 
   /** Returns the nodes that have promised the epoch. */
   private promise(epoch: number): Promise<JournalNodeClient[]> {
-    return ask(this.nodes, this.majority, (node) => node.promise(epoch).then(() => node));
+    return callNodes(this.nodes, this.majority, (node) => node.promise(epoch).then(() => node));
   }
 
   /** See {@link JournalNodeClient.checkCanUnfence}. */
@@ -58,7 +58,7 @@ export class JournalQuorumClient {
 
   /** Undoes `fence`, even an interrupted one. The edits of a fenced journal must all be in the image with `imageTxid`. */
   async unfence(imageTxid: number): Promise<void> {
-    const states = await ask(this.nodes, this.nodes.length, async (node) => {
+    const states = await callNodes(this.nodes, this.nodes.length, async (node) => {
       return { node, isFenced: await node.isFenced(), later: await node.segmentsFrom(imageTxid + 1) };
     });
     const ahead = states.find(({ later }) => later.some(({ endTxid }) => endTxid > imageTxid));
@@ -77,7 +77,7 @@ export class JournalQuorumClient {
    * that a majority has.
    */
   async committed(txid: number): Promise<EditSource[]> {
-    const segments = (await ask(this.nodes, this.majority, (node) => node.segmentsFrom(txid))).flat();
+    const segments = (await callNodes(this.nodes, this.majority, (node) => node.segmentsFrom(txid))).flat();
     const lastStart = lastStartOf(segments);
     const open = segments
       .filter(({ firstTxid, lastTxid }) => firstTxid === lastStart && lastTxid === undefined)
@@ -89,15 +89,15 @@ export class JournalQuorumClient {
 
   /** Takes the next epoch, as a new writer does, and returns the edits from `txid` on that it would keep (recoverUnclosedSegment). */
   async recovered(txid: number): Promise<EditSource[]> {
-    const promised = maxOf(await ask(this.nodes, this.majority, (node) => node.promisedEpoch()));
+    const promised = maxOf(await callNodes(this.nodes, this.majority, (node) => node.promisedEpoch()));
     const ownEpoch = promised === PERMANENT_FENCE_EPOCH ? PERMANENT_FENCE_EPOCH : promised + 1;
-    const listed = await ask(await this.promise(ownEpoch), this.majority, async (node) => {
+    const listed = await callNodes(await this.promise(ownEpoch), this.majority, async (node) => {
       return { node, segments: await node.segmentsFrom(txid) };
     });
     const all = listed.flatMap(({ segments }) => segments);
     const lastStart = lastStartOf(all);
     if (!all.some(({ firstTxid }) => firstTxid === lastStart)) return [];
-    const states = await ask(listed, this.majority, async ({ node, segments }) => {
+    const states = await callNodes(listed, this.majority, async ({ node, segments }) => {
       const { segmentState, acceptedInEpoch = 0, lastWriterEpoch } = await node.recoveryState(lastStart, ownEpoch);
       const segment = segments.find(({ firstTxid }) => firstTxid === lastStart);
       if (segment === undefined || segmentState === undefined) return [];
@@ -137,14 +137,18 @@ async function* commonOps(copies: readonly EditLogSegment[]): AsyncGenerator<Edi
  * Sends a request to all nodes, and returns the successful responses. Throws StartRefused if there are fewer than
  * `needed`.
  */
-async function ask<Node, Answer>(nodes: readonly Node[], needed: number, question: (node: Node) => Promise<Answer>) {
-  const answers: Answer[] = [];
+async function callNodes<Node, Result>(
+  nodes: readonly Node[],
+  needed: number,
+  request: (node: Node) => Promise<Result>,
+) {
+  const responses: Result[] = [];
   const problems: string[] = [];
-  for (const result of await Promise.allSettled(nodes.map(question))) {
-    if (result.status === 'fulfilled') answers.push(result.value);
+  for (const result of await Promise.allSettled(nodes.map(request))) {
+    if (result.status === 'fulfilled') responses.push(result.value);
     else if (result.reason instanceof StartRefused) problems.push(result.reason.message);
     else throw result.reason;
   }
-  if (answers.length >= needed) return answers;
+  if (responses.length >= needed) return responses;
   throw new StartRefused(`${needed} of Apache's journal nodes must respond: ${problems.join('; ')}. Start them`);
 }

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 const [directory = '', port = '0'] = process.argv.slice(2);
 const DOWNLOAD = /^\/service\/(?:plugins|(roles|tags))\/(secure\/)?(?:policies\/)?download\/[^/]+$/;
 
-function textOf(name: string): string | undefined {
+function readIfExists(name: string): string | undefined {
   const path = join(directory, name);
   return existsSync(path) ? readFileSync(path, 'utf8') : undefined;
 }
@@ -18,7 +18,7 @@ function textOf(name: string): string | undefined {
 const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://admin');
   const [found, kind = 'policies', secure] = DOWNLOAD.exec(pathname) ?? [];
-  const [text, login, status] = [found && textOf(`${kind}.json`), textOf('login'), textOf('status')];
+  const [text, login, status] = [found && readIfExists(`${kind}.json`), readIfExists('login'), readIfExists('status')];
   const known = searchParams.get('lastKnownVersion') ?? searchParams.get('lastKnownRoleVersion');
   const isLoggedIn = login === undefined || (secure && request.headers.authorization === `Basic ${btoa(login)}`);
   if (!isLoggedIn) response.statusCode = 401;

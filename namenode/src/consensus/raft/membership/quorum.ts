@@ -26,11 +26,11 @@ export function quorumIndex(membership: Membership, matchOf: (peer: PeerId) => n
   return membership.outgoing.length === 0 ? current : Math.min(current, majorityIndex(membership.outgoing, matchOf));
 }
 
-/** Computes the result of an election. `answerOf` returns undefined for a member that has not responded yet. */
-export function countVotes(membership: Membership, answerOf: (peer: PeerId) => boolean | undefined): VoteResult {
-  const current = majorityVote(membership.voters, answerOf);
+/** Computes the result of an election. `voteOf` returns undefined for a member that has not responded yet. */
+export function countVotes(membership: Membership, voteOf: (peer: PeerId) => boolean | undefined): VoteResult {
+  const current = majorityVote(membership.voters, voteOf);
   if (membership.outgoing.length === 0 || current === 'lost') return current;
-  const outgoing = majorityVote(membership.outgoing, answerOf);
+  const outgoing = majorityVote(membership.outgoing, voteOf);
   if (outgoing === 'lost') return 'lost';
   return current === 'won' && outgoing === 'won' ? 'won' : 'pending';
 }
@@ -43,11 +43,11 @@ function majorityIndex(voters: readonly PeerId[], matchOf: (peer: PeerId) => num
   return matches[count - Math.floor(count / 2) - 1]!;
 }
 
-function majorityVote(voters: readonly PeerId[], answerOf: (peer: PeerId) => boolean | undefined): VoteResult {
+function majorityVote(voters: readonly PeerId[], voteOf: (peer: PeerId) => boolean | undefined): VoteResult {
   let yes = 0;
   let no = 0;
   for (const voter of voters) {
-    const response = answerOf(voter);
+    const response = voteOf(voter);
     if (response === true) yes++;
     else if (response === false) no++;
   }

@@ -60,8 +60,8 @@ export class RaftScenarioRunner {
     const words = command.split(/\s+/);
     const quietly = words[0] === 'quietly';
     if (quietly) words.shift();
-    const told = this.execute(words);
-    const lines = quietly ? told : [...this.sent, ...told];
+    const output = this.execute(words);
+    const lines = quietly ? output : [...this.sent, ...output];
     return lines.length === 0 ? 'ok' : lines.join('\n');
   }
 

@@ -27,12 +27,12 @@ function open(disk: SimulatedDisk): Journal {
 }
 
 function sole(disk: SimulatedDisk, checkpoint?: StoredCheckpoint): ForceNewClusterResult | Error | undefined {
-  let heard: ForceNewClusterResult | Error | undefined;
+  let outcome: ForceNewClusterResult | Error | undefined;
   forceNewCluster(options(disk), { node: MOVED, command: COMMAND, checkpoint }, (result) => {
-    heard = result;
+    outcome = result;
   });
   disk.runAll();
-  return heard;
+  return outcome;
 }
 
 /** The journal of member 2 of three, with an entry that is not known to be committed. */

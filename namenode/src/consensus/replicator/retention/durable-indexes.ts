@@ -37,17 +37,17 @@ export class MemberDurableIndexes {
     return true;
   }
 
-  /** Builds this member's report. With `leads`, the report includes the group's durable index. */
-  durableIndexReport(self: PeerId, membership: Membership | undefined, leads: boolean): DurableIndexReport {
+  /** Builds this member's report. With `isLeader`, the report includes the group's durable index. */
+  durableIndexReport(self: PeerId, membership: Membership | undefined, isLeader: boolean): DurableIndexReport {
     const durable = this.durables.get(self) ?? (0 as LogIndex);
-    if (!leads || membership === undefined) return { durable, groupDurable: undefined };
+    if (!isLeader || membership === undefined) return { durable, groupDurable: undefined };
     return { durable, groupDurable: this.oldest(membership) };
   }
 
   /** The group no longer needs the entries up to this index. Infinity when there are no journal nodes. */
-  compactableUpTo(membership: Membership | undefined, leads: boolean): number {
+  compactableUpTo(membership: Membership | undefined, isLeader: boolean): number {
     if (membership === undefined || !this.hasJournalNode(membership)) return Number.POSITIVE_INFINITY;
-    if (leads) this.updateGroup(this.oldest(membership));
+    if (isLeader) this.updateGroup(this.oldest(membership));
     return this.groupIndex;
   }
 

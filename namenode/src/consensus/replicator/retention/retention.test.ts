@@ -32,7 +32,7 @@ function groupWithJournalNode(limits: ReplicatorOptions['limits'] = {}): {
 }
 
 /** Each member tells all others its state, as the links do with each message. */
-function tell(group: SimulatedRaftGroup): void {
+function exchangeReports(group: SimulatedRaftGroup): void {
   for (const [from, { replicator }] of group.benches) {
     if (group.down.has(from)) continue;
     const { durableIndexReport } = replicator.retention;
@@ -56,8 +56,8 @@ function flush(group: SimulatedRaftGroup, ids: readonly number[]): void {
     const { replicator } = group.benches.get(id)!;
     replicator.compactBelow((replicator.appliedIndex + 1) as LogIndex);
   }
-  tell(group);
-  tell(group);
+  exchangeReports(group);
+  exchangeReports(group);
   group.run(500);
 }
 
@@ -98,7 +98,7 @@ test('while one namenode is down, members first warn, then refuse changes, and n
   flush(group, [1, 2]);
   const after = change(group, 3);
   assert.equal(after.failures.length, 0);
-  assert.equal(after.heard.length, 3);
+  assert.equal(after.events.length, 3);
 });
 
 test('without journal nodes a member that is down does not prevent others from removing old entries', () => {
@@ -142,6 +142,6 @@ test('log entries that are retained for a snapshot transfer never block writes',
     flush(group, [replicator.self]);
     longest = Math.max(longest, replicator.journalBytes);
   }
-  assert.equal(responses.heard.length, 100);
+  assert.equal(responses.events.length, 100);
   assert.ok(longest > 25_000 && longest < 40_000, `the journal had up to ${longest} bytes`);
 });

@@ -194,9 +194,9 @@ test('one user cannot occupy all subscriber slots of the change stream', async (
 });
 
 test('a namenode that may be stale sends no keepalives on the change stream, so that clients fail over', async (t) => {
-  let questions = 0;
+  let requestCount = 0;
   const findNewest = async (applied: number): Promise<number | Failure> =>
-    ++questions < 3 ? failure('RetriableException', 'nobody leads') : applied;
+    ++requestCount < 3 ? failure('RetriableException', 'nobody leads') : applied;
   const { get } = await openEvents(t, findNewest, 300);
   const gone = new AbortController();
   const { body } = await get('from=13', {}, gone.signal);
@@ -204,6 +204,6 @@ test('a namenode that may be stale sends no keepalives on the change stream, so 
   for await (const chunk of body as ReadableStream<Uint8Array>) {
     if (decoder.decode(chunk).includes(': alive')) break;
   }
-  assert.equal(questions, 3);
+  assert.equal(requestCount, 3);
   gone.abort();
 });

@@ -128,9 +128,9 @@ export class FederatedChangeFeedStream {
         this.response.write(`id: ${this.position}\n\n`);
     });
     this.response.write('retry: 1000\n');
-    this.response.on('drain', this.go);
+    this.response.on('drain', this.pump);
     this.heartbeat.runNow();
-    this.go();
+    this.pump();
   }
 
   /** Breaks the connection, so that the reader knows that events are missing. */
@@ -140,7 +140,7 @@ export class FederatedChangeFeedStream {
     return this.places.map((source) => source?.index ?? '0').join('.');
   }
 
-  private readonly go = (): void => {
+  private readonly pump = (): void => {
     const { response, sources } = this;
     this.held?.cancel();
     if (response.destroyed || response.writableEnded || response.writableNeedDrain) return;
@@ -157,7 +157,7 @@ export class FederatedChangeFeedStream {
     source.isReading = true;
     source.read(this.abort).then(() => {
       source.isReading = false;
-      this.go();
+      this.pump();
     }, this.abort);
   }
 
@@ -172,7 +172,7 @@ export class FederatedChangeFeedStream {
     const ageMs = Math.max(clock.nowMs() - first.timeMs, nowMs - first.sinceMs);
     const leftMs = HOLD_MS - Math.min(ageMs, nowMs - maxOf(awaited.map(({ sinceMs }) => sinceMs)));
     if (leftMs <= 0) return first;
-    this.held = clock.setTimer(Math.ceil(leftMs), this.go);
+    this.held = clock.setTimer(Math.ceil(leftMs), this.pump);
     return undefined;
   }
 

@@ -71,13 +71,16 @@ function overviewWith({ stats, datanodes, snapshot, group, forecast = null, faul
 const stateOf = (change: Change) => overviewWith(change).state;
 
 test('the verdict says how many failures the cluster can survive, and what is unknown', () => {
-  const said = (change: Change) => overviewWith(change).tolerance.text.replace(/^.*: /, '');
-  assert.equal(said({}), '1 namenode, 2 datanodes, 1 rack.');
-  assert.equal(said({ stats: { tolerance: undefined } }), '1 namenode.');
+  const summaryOf = (change: Change) => overviewWith(change).tolerance.text.replace(/^.*: /, '');
+  assert.equal(summaryOf({}), '1 namenode, 2 datanodes, 1 rack.');
+  assert.equal(summaryOf({ stats: { tolerance: undefined } }), '1 namenode.');
   const members = [member(1, true), member(2, true), member(3, false)];
-  assert.equal(said({ group: { members } }), '0 namenodes, 2 datanodes, 1 rack.');
-  assert.equal(said({ snapshot: { hasCheckedAllBlocks: false } }), '1 namenode, datanodes unknown, racks unknown.');
-  assert.equal(said({ group: { leading: false } }), 'namenodes unknown, datanodes unknown, racks unknown.');
+  assert.equal(summaryOf({ group: { members } }), '0 namenodes, 2 datanodes, 1 rack.');
+  assert.equal(
+    summaryOf({ snapshot: { hasCheckedAllBlocks: false } }),
+    '1 namenode, datanodes unknown, racks unknown.',
+  );
+  assert.equal(summaryOf({ group: { leading: false } }), 'namenodes unknown, datanodes unknown, racks unknown.');
 });
 
 test('data with a single replica is not called safe', () => {
@@ -368,7 +371,7 @@ test('the overview reports an overloaded datanode as slow, and the remaining tim
 test('the overview reports a healthy cluster only if every nameservice is healthy', () => {
   const counts = { term: 1, directories: 1, files: 1, blocks: 1, missingBlocks: 0, changes: 0 };
   const facts = { ...counts, areBlocksKnown: true, isInSafeMode: false, members: [] };
-  const said = (
+  const summaryOf = (
     other: Omit<OtherNameserviceStates['others'][number], 'name'>,
     silentMs?: number,
     root = 'ns1',
@@ -379,17 +382,17 @@ test('the overview reports a healthy cluster only if every nameservice is health
     });
     return `${level}: ${text}`;
   };
-  assert.equal(said({ facts }), 'ok: All data is safe.');
-  assert.equal(said({ silentMs: 6000 }), 'danger: No leader responds in ns1. The files there are unavailable.');
-  assert.equal(said({ facts: { ...facts, missingBlocks: 2 } }), 'danger: 2 blocks are missing in ns1.');
+  assert.equal(summaryOf({ facts }), 'ok: All data is safe.');
+  assert.equal(summaryOf({ silentMs: 6000 }), 'danger: No leader responds in ns1. The files there are unavailable.');
+  assert.equal(summaryOf({ facts: { ...facts, missingBlocks: 2 } }), 'danger: 2 blocks are missing in ns1.');
   assert.match(
-    said({ facts: { ...facts, unreadableOpenBlocks: 1 } }),
+    summaryOf({ facts: { ...facts, unreadableOpenBlocks: 1 } }),
     /^danger: The last block of an open file in ns1/,
   );
-  assert.equal(said({}), 'warning: The availability of the data in ns1 is not known yet.');
-  assert.match(said({}, 6000), /^danger: The root nameservice ns1 does not respond/);
+  assert.equal(summaryOf({}), 'warning: The availability of the data in ns1 is not known yet.');
+  assert.match(summaryOf({}, 6000), /^danger: The root nameservice ns1 does not respond/);
   assert.match(
-    said({}, 6000, 'ns2'),
+    summaryOf({}, 6000, 'ns2'),
     /^warning: The availability of the data in \w+ is not known yet/,
     'a root leader that was paused',
   );
@@ -404,14 +407,14 @@ test('the overview reports a healthy cluster only if every nameservice is health
   assert.match(stateOf({ neighbours, datanodes }).text, /^Some files may be unreadable/);
   const dead = { name: 'nn7', isJournal: false, isLeader: false, votes: true, isReader: false, deadMs: 0 };
   assert.equal(
-    said({ facts: { ...facts, members: [dead] } }),
+    summaryOf({ facts: { ...facts, members: [dead] } }),
     'warning: All data is safe. nn7 of ns1 does not respond.',
   );
 });
 
 test('the leader warns of a backup that fails or is overdue, with the age of the last good one', () => {
   const hourMs = 3_600_000;
-  const textOf = (ageHours: number, error?: string, leading = true): string => {
+  const backupMessage = (ageHours: number, error?: string, leading = true): string => {
     const backups = {
       directory: '/b',
       intervalMs: hourMs,
@@ -420,8 +423,8 @@ test('the leader warns of a backup that fails or is overdue, with the age of the
     };
     return stateOf({ snapshot: { backups }, group: { leading } }).text;
   };
-  assert.equal(textOf(2), 'All data is safe.');
-  assert.equal(textOf(3), 'All data is safe. The last good backup is about 3 hours old.');
-  assert.match(textOf(1, 'ENOSPC'), /about 1 hour old\. The latest attempt failed: ENOSPC\.$/);
-  assert.doesNotMatch(textOf(3, undefined, false), /backup/);
+  assert.equal(backupMessage(2), 'All data is safe.');
+  assert.equal(backupMessage(3), 'All data is safe. The last good backup is about 3 hours old.');
+  assert.match(backupMessage(1, 'ENOSPC'), /about 1 hour old\. The latest attempt failed: ENOSPC\.$/);
+  assert.doesNotMatch(backupMessage(3, undefined, false), /backup/);
 });

@@ -143,10 +143,10 @@ function memberOf(
 }
 
 /** @param isResponsive whether the member responds; undefined if only the leader would know */
-function stateOf(role: Member['role'], leads: boolean, isResponsive: boolean | undefined): Member['state'] {
+function stateOf(role: Member['role'], isLeader: boolean, isResponsive: boolean | undefined): Member['state'] {
   if (isResponsive === false) return 'unreachable';
   // Clients send their requests to the active member, and a journal node serves none.
-  if (leads) return role === 'journal' ? 'journal' : 'active';
+  if (isLeader) return role === 'journal' ? 'journal' : 'active';
   if (isResponsive === undefined) return 'unknown';
   return role === 'journal' ? 'journal' : 'standby';
 }

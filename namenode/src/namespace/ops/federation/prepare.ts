@@ -168,7 +168,7 @@ const deleteShared: Voter = (context, { deletion }, federation) => {
 };
 
 const renameSharedHere: Voter = (context, command, federation) => {
-  const source = checkDeparture(context, command);
+  const source = checkMoveSource(context, command);
   if (source === false || isFailure(source)) return source;
   if (federation.sharedAt(source.components) === undefined) return WRONG_NAMESERVICE_REFUSAL;
   const destination = checkArrival(context, command, federation, source);
@@ -182,7 +182,7 @@ const renameSharedHere: Voter = (context, command, federation) => {
 };
 
 const renameShared: Voter = (context, command, federation) => {
-  const source = checkDeparture(context, command);
+  const source = checkMoveSource(context, command);
   if (source === false || isFailure(source)) return source;
   const destination = elsewhere(command.path);
   return (
@@ -236,7 +236,7 @@ const importRange: Voter = ({ view: { tree } }, command, federation) => {
 
 const exportEntry: Voter = (context, command, federation) => {
   const { tree } = context.view;
-  const source = checkDeparture(context, command);
+  const source = checkMoveSource(context, command);
   if (source === false || isFailure(source)) return source;
   if (!federation.serves(source.components, 'ENTRY') && federation.participation.prepared === undefined)
     return WRONG_NAMESERVICE_REFUSAL;
@@ -308,7 +308,7 @@ function elsewhere(path = '/', last?: Inode): ResolvedPath {
 }
 
 /** The checks of a rename that need only its source. */
-function checkDeparture(
+function checkMoveSource(
   context: NamespaceOpContext,
   { rename, rename2 }: PrepareCommand,
 ): ResolvedPath | false | Refusal {

@@ -38,7 +38,7 @@ function setUp() {
       assert.equal(h.run(user, CommandKind.DELETE, { path, recursive: true }), true),
     undelete: (path: string, user: TestUserName = 'alice', inodeId?: number) =>
       h.outcome(user, CommandKind.UNDELETE, { path, inodeId }),
-    removedBlocks: () => h.told.filter((event) => event.startsWith('removed')).length,
+    removedBlocks: () => h.blockEvents.filter((event) => event.startsWith('removed')).length,
   };
 }
 

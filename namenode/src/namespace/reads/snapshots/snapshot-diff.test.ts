@@ -76,7 +76,7 @@ function walk(earlier: Copy, later: Copy): Set<string> {
     const { id } = copy.status;
     const now = laterCopies.get(id) as Copy;
     const isRewritten = copy.lastBlock !== now.lastBlock && copy.status.mtimeMs !== now.status.mtimeMs;
-    let changed = isRewritten || textOf(copy) !== textOf(now);
+    let changed = isRewritten || formatCopy(copy) !== formatCopy(now);
     for (const [name, child] of now.children) {
       if (copy.children.get(name)?.status.id === child.status.id) continue;
       created.push({ path, name, id: child.status.id });
@@ -100,7 +100,7 @@ function walk(earlier: Copy, later: Copy): Set<string> {
   return found;
 }
 
-function textOf({ status: { replication, lengthBytes }, attributes }: Copy): string {
+function formatCopy({ status: { replication, lengthBytes }, attributes }: Copy): string {
   return `${attributes} ${replication} ${lengthBytes}`;
 }
 

@@ -20,7 +20,7 @@ import {
 /** After a failed move, its datanodes get no other moves for this long (Dispatcher.delayAfterErrors). */
 const REST_MS = 10_000;
 /** How long to wait for the end of a move before checking again. */
-const LOOK_AGAIN_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 /** The maximum number of calls of getBlocks per second (dfs.namenode.get-blocks.max-qps). */
 const BLOCK_LISTS_PER_SECOND = 20;
 
@@ -202,7 +202,7 @@ export class BalancerIteration {
         this.wakers.delete(wake);
         resolve();
       };
-      const timer = this.env.clock.setTimer(LOOK_AGAIN_MS, wake);
+      const timer = this.env.clock.setTimer(POLL_INTERVAL_MS, wake);
       this.wakers.add(wake);
     });
   }

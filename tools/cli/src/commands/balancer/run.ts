@@ -99,7 +99,7 @@ export class Balancer {
       }
       const movedNow = await this.carryOut(iteration, planned);
       if (stop.aborted) return ended('INTERRUPTED');
-      return ended(this.goesOn(movedNow) ? 'IN_PROGRESS' : 'NO_MOVE_PROGRESS');
+      return ended(this.shouldContinue(movedNow) ? 'IN_PROGRESS' : 'NO_MOVE_PROGRESS');
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
       this.printMessage(formatBalancerFatalError(error));
@@ -151,7 +151,7 @@ export class Balancer {
   }
 
   /** NameNodeConnector.shouldContinue */
-  private goesOn(movedNow: number): boolean {
+  private shouldContinue(movedNow: number): boolean {
     const { idleIterations } = this.run.args;
     this.idle = movedNow > 0 ? 0 : this.idle + 1;
     if (idleIterations < 0 || this.idle < Math.max(1, idleIterations)) return true;

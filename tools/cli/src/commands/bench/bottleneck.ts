@@ -76,8 +76,8 @@ export function findBottleneck(before: ClusterResourceUsage, after: ClusterResou
   const saturated = measured.filter(({ busy }) => busy >= SATURATED);
   // A thread that waits for a core looks busy too.
   const found = saturated.find(({ resource }) => resource === 'cores') ?? saturated[0];
-  if (found !== undefined) return limit(found.resource, textOf(found));
-  const idle = `no measured resource was saturated${measured[0] ? ` (at most ${textOf(measured[0])})` : ''}`;
+  if (found !== undefined) return limit(found.resource, formatUse(found));
+  const idle = `no measured resource was saturated${measured[0] ? ` (at most ${formatUse(measured[0])})` : ''}`;
   return gaps.length === 0 ? limit('latency', idle) : limit('unknown', `${gaps[0]}, and ${idle}`);
 }
 
@@ -94,6 +94,6 @@ function usesOf(first: ProcessUsageSample, { role, name, atMs, times }: ProcessU
   });
 }
 
-function textOf({ where, busy }: Use): string {
+function formatUse({ where, busy }: Use): string {
   return `${where}: ${Math.round(busy * 100)} % busy`;
 }

@@ -58,7 +58,7 @@ export class ResourceUsageReader {
     let reason = '';
     for (const address of configuredHttpAddresses(authority, this.http.options.config)) {
       try {
-        return await this.askForDaemons(this.http.urlOf(address, '/api/v1/'));
+        return await this.discoverDaemons(this.http.urlOf(address, '/api/v1/'));
       } catch (error) {
         reason = describeFetchError(error as Error);
       }
@@ -68,19 +68,20 @@ export class ResourceUsageReader {
 
   async read(withDatanodes: boolean): Promise<ClusterResourceUsage> {
     const daemons = this.daemons.filter(({ role }) => withDatanodes || role === 'namenode');
-    const answers = await Promise.all([this.readOwn(), ...daemons.map((daemon) => this.readDaemon(daemon))]);
+    const responses = await Promise.all([this.readOwn(), ...daemons.map((daemon) => this.readDaemon(daemon))]);
     return {
-      readings: answers.filter((answer) => typeof answer !== 'string'),
-      gaps: [...this.gaps, ...answers.filter((answer) => typeof answer === 'string')],
+      readings: responses.filter((reply) => typeof reply !== 'string'),
+      gaps: [...this.gaps, ...responses.filter((reply) => typeof reply === 'string')],
     };
   }
 
-  private async askForDaemons(api: URL): Promise<void> {
-    const ask = async <K extends keyof Api>(path: K): Promise<Api[K]> => JSON.parse(await this.get(new URL(path, api)));
-    const { namenodes, nameservice, store } = await ask('overview');
+  private async discoverDaemons(api: URL): Promise<void> {
+    const fetchJson = async <K extends keyof Api>(path: K): Promise<Api[K]> =>
+      JSON.parse(await this.get(new URL(path, api)));
+    const { namenodes, nameservice, store } = await fetchJson('overview');
     const members =
-      nameservice === null ? namenodes : (await ask('federation')).nameservices.flatMap(({ members }) => members);
-    const live = (await ask('datanodes')).datanodes.filter(({ state }) => state === 'live');
+      nameservice === null ? namenodes : (await fetchJson('federation')).nameservices.flatMap(({ members }) => members);
+    const live = (await fetchJson('datanodes')).datanodes.filter(({ state }) => state === 'live');
     for (const { url } of members) {
       if (url !== null) this.daemons.push({ role: 'namenode', url: new URL('/metrics', url) });
     }

@@ -73,12 +73,12 @@ export const CACHE_POOL_VERBS: Readonly<Record<string, AdminVerb>> = {
 /** Throws FailureError. */
 export async function allCachePools({ namenodes }: DfsAdminClient): Promise<CachePoolEntryProto[]> {
   const all: CachePoolEntryProto[] = [];
-  for (let more = true; more; ) {
+  for (let hasNextPage = true; hasNextPage; ) {
     const { entries, hasMore } = await namenodes.call('listCachePools', {
       prevPoolName: all.at(-1)?.info.poolName ?? '',
     });
     for (const entry of entries) all.push(entry);
-    more = hasMore && entries.length > 0;
+    hasNextPage = hasMore && entries.length > 0;
   }
   return all;
 }

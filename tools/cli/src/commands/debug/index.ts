@@ -23,9 +23,9 @@ export const debugCommand: Command = {
       const [name = 'help', ...words] = generic.rest;
       const command = Object.hasOwn(COMMANDS, name) ? COMMANDS[name] : undefined;
       if (command !== undefined && words.length > 0) return await command.run(words, { ...context, generic });
-      const asked = command ?? (name === 'help' && words.length > 0 ? COMMANDS[words[0]!] : undefined);
-      if (asked !== undefined) {
-        terminal.out(`${asked.usage}\n${asked.help}\n\n`);
+      const helpTopic = command ?? (name === 'help' && words.length > 0 ? COMMANDS[words[0]!] : undefined);
+      if (helpTopic !== undefined) {
+        terminal.out(`${helpTopic.usage}\n${helpTopic.help}\n\n`);
         return command === undefined ? 0 : 1;
       }
       const isHelp = ['help', '-h', '-help', '--help'].includes(name);

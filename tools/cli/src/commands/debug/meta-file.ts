@@ -77,20 +77,20 @@ export const computeMetaSubcommand: DebugSubcommand = {
     const { terminal, workingDirectory, generic } = context;
     const args = [...given];
     const blockFile = popOptionValue(args, '-block');
-    if (blockFile === undefined) return complain('You must specify a block file with -block', 2);
+    if (blockFile === undefined) return printError('You must specify a block file with -block', 2);
     const outFile = popOptionValue(args, '-out');
     const settings = clientSettings(clientConfig(generic, context).config);
     const block = await open(resolve(workingDirectory, blockFile), 'r').catch(() => undefined);
     try {
       if (!(await block?.stat())?.isFile()) {
-        return complain(`Block file <${blockFile}> does not exist or is not a file`, 3);
+        return printError(`Block file <${blockFile}> does not exist or is not a file`, 3);
       }
-      if (outFile === undefined) return complain('You must specify a output file with -out', 4);
+      if (outFile === undefined) return printError('You must specify a output file with -out', 4);
       const out = await open(resolve(workingDirectory, outFile), 'wx').catch((error: NodeJS.ErrnoException) => {
         if (error.code === 'EEXIST') return undefined;
         throw error;
       });
-      if (out === undefined) return complain('output file already exists!', 5);
+      if (out === undefined) return printError('output file already exists!', 5);
       try {
         await writeSums(block!, out, settings.bytesPerChecksum);
       } finally {
@@ -102,7 +102,7 @@ export const computeMetaSubcommand: DebugSubcommand = {
     terminal.out(`Checksum calculation succeeded on block file ${blockFile} saved metadata to meta file ${outFile}\n`);
     return 0;
 
-    function complain(text: string, code: number): number {
+    function printError(text: string, code: number): number {
       terminal.err(`${text}\n`);
       return code;
     }

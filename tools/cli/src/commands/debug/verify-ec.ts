@@ -13,7 +13,7 @@ import type { DebugSubcommand } from './command.js';
 interface Choice {
   /** The name of the only group to check. */
   readonly only: string | undefined;
-  readonly goesOn: boolean;
+  readonly skipsFailures: boolean;
 }
 
 export const verifyEcSubcommand: DebugSubcommand = {
@@ -25,7 +25,7 @@ export const verifyEcSubcommand: DebugSubcommand = {
   async run(given, context) {
     const args = [...given];
     const file = popOptionValue(args, '-file');
-    const choice = { only: popOptionValue(args, '-blockId'), goesOn: popFlag(args, '-skipFailureBlocks') };
+    const choice = { only: popOptionValue(args, '-blockId'), skipsFailures: popFlag(args, '-skipFailureBlocks') };
     if (file === undefined) throw new UsageError('You must supply a -file argument to verifyEC.');
     const found = clientConfig(context.generic, context);
     const name = parsePathUri(file);
@@ -59,11 +59,11 @@ async function whyNotCheckable(client: DfsClient, path: string): Promise<string 
 async function checkGroups(
   client: DfsClient,
   path: string,
-  { only, goesOn }: Choice,
+  { only, skipsFailures }: Choice,
   { terminal }: CommandContext,
 ): Promise<boolean> {
   let isHealthy = true;
-  for (let offset = 0; isHealthy || goesOn; ) {
+  for (let offset = 0; isHealthy || skipsFailures; ) {
     const { blocks, ecPolicy, fileLength } = await client.blockLocations(path, offset, 1);
     const [group] = blocks;
     if (offset >= fileLength || group === undefined || ecPolicy === undefined) break;

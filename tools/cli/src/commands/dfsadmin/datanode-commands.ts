@@ -51,14 +51,14 @@ export const triggerBlockReportSubcommand: DfsAdminSubcommand = {
     if (nnAddress !== undefined) parseHostAndPort(nnAddress);
     const incremental = popFlag(args, '-incremental');
     const at = args.findIndex((word) => !word.startsWith('-'));
-    if (at < 0) return complain(terminal, 'You must specify a host:port pair.');
+    if (at < 0) return printError(terminal, 'You must specify a host:port pair.');
     const [address = ''] = args.splice(at, 1);
-    if (args.length > 0) return complain(terminal, `Can't understand arguments: ${args.join(' ')}`);
+    if (args.length > 0) return printError(terminal, `Can't understand arguments: ${args.join(' ')}`);
     try {
       await admin.datanode(address, 'triggerBlockReport', { incremental, nnAddress });
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
-      return complain(terminal, `triggerBlockReport error: ${formatJavaException(error)}`);
+      return printError(terminal, `triggerBlockReport error: ${formatJavaException(error)}`);
     }
     const towards = nnAddress === undefined ? '' : ` to namenode ${nnAddress}`;
     terminal.out(`Triggering ${incremental ? 'an incremental' : 'a full'} block report on ${address}${towards}.\n`);
@@ -129,9 +129,9 @@ export function formatVolumeReport(volumes: readonly DatanodeVolumeInfoProto[]):
 }
 
 /** Reports every refusal as an unreachable datanode, as HDFS does. */
-async function reached<T>(answer: Promise<T>): Promise<T> {
+async function reached<T>(response: Promise<T>): Promise<T> {
   try {
-    return await answer;
+    return await response;
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;
     const { code } = error.failure;
@@ -139,7 +139,7 @@ async function reached<T>(answer: Promise<T>): Promise<T> {
   }
 }
 
-function complain(terminal: Terminal, text: string): number {
+function printError(terminal: Terminal, text: string): number {
   terminal.err(`${text}\n`);
   return NO_TARGET;
 }

@@ -25,9 +25,9 @@ export const purgeDeletedSubcommand: DfsAdminSubcommand = {
     const { calls, path } = admin.at(word as string);
     let purged = 0;
     for (let hasMore = true; hasMore; ) {
-      const answer = await calls.call('rfsPurgeDeleted', { src: path });
-      purged += answer.count;
-      hasMore = answer.hasMore;
+      const response = await calls.call('rfsPurgeDeleted', { src: path });
+      purged += response.count;
+      hasMore = response.hasMore;
     }
     return printJsonOrText(
       terminal,

@@ -181,10 +181,10 @@ describe('errors that need no cluster', () => {
   ];
   for (const [args, code, err] of refusals) {
     test(args.join(' ') || 'no arguments', async () => {
-      const told = await run(...args);
-      assert.match(told.err, err);
-      assert.equal(told.code, code);
-      assert.equal(told.out, '');
+      const result = await run(...args);
+      assert.match(result.err, err);
+      assert.equal(result.code, code);
+      assert.equal(result.out, '');
     });
   }
 

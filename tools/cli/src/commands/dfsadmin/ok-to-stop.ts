@@ -6,7 +6,7 @@ import { type NamenodeHttpContext, requestFromLeader } from '@rfs/client/http';
 const POLL_MS = 2000;
 
 /** The response of `GET /api/v1/ok-to-stop`. */
-type Answer = Readonly<Record<'reasons' | 'files' | 'knownDatanodes' | 'knownNamenodes', readonly string[]>>;
+type OkToStopResponse = Readonly<Record<'reasons' | 'files' | 'knownDatanodes' | 'knownNamenodes', readonly string[]>>;
 
 /** The daemons that are to stop. */
 export interface OkToStopRequest {
@@ -41,7 +41,7 @@ export async function fetchOkToStopVerdict(
     const { reasons, files, knownDatanodes, knownNamenodes } = (await requestFromLeader(
       web,
       `/api/v1/ok-to-stop?${query}`,
-    )) as Answer;
+    )) as OkToStopResponse;
     const unknown = [
       ...datanodes.filter((name) => !knownDatanodes.includes(name)).map((name) => `datanode ${name}`),
       ...namenodes.filter((name) => !knownNamenodes.includes(name)).map((name) => `namenode ${name}`),

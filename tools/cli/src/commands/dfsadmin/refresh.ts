@@ -9,7 +9,7 @@ function refresh(
   usage: string,
   help: string,
   what: string,
-  ask: (admin: DfsAdminClient, of: NamenodeEndpoint) => Promise<object>,
+  sendRequest: (admin: DfsAdminClient, of: NamenodeEndpoint) => Promise<object>,
 ) {
   const command: DfsAdminSubcommand = {
     usage,
@@ -19,7 +19,7 @@ function refresh(
       callEachNamenode(admin, terminal, {
         refused: `${what} failed`,
         work: async (namenode) => {
-          await ask(admin, namenode);
+          await sendRequest(admin, namenode);
           return `${what} successful`;
         },
       }),
@@ -67,7 +67,7 @@ export const genericRefreshSubcommand: DfsAdminSubcommand = {
   help: 'Refreshes a resource that a plug-in of an Apache daemon has registered under this name. rfs has no plug-ins.',
   arity: [2, Number.POSITIVE_INFINITY],
   async run([address = '', identifier = '', ...args], admin, terminal) {
-    let told = 'Failed to get response.\n\n';
+    let output = 'Failed to get response.\n\n';
     let code = EXIT_REFUSED;
     try {
       const { responses } = await admin.ask(protocols.genericRefresh, parseHostAndPort(address), 'refresh', {
@@ -79,10 +79,10 @@ export const genericRefreshSubcommand: DfsAdminSubcommand = {
         ({ senderName = '', userMessage = '', exitStatus = 0 }) =>
           `${senderName}: ${userMessage} (exit ${exitStatus})\n`,
       );
-      told = `Refresh Responses:\n\n${lines.join('')}`;
+      output = `Refresh Responses:\n\n${lines.join('')}`;
       code = failed.length > 1 ? EXIT_REFUSED : (failed[0] ?? 0) & 0xff;
     } finally {
-      terminal.out(told);
+      terminal.out(output);
     }
     return code;
   },

@@ -22,13 +22,13 @@ export const replicaTrashSubcommand: DfsAdminSubcommand = {
   async run([action, address], admin, terminal, json) {
     if (action !== 'status' && action !== 'restore') throw new DfsAdminArgumentError();
     const datanodes = await queryReplicaTrash(admin, action, address);
-    const lines = datanodes.map((answer) => {
-      if ('error' in answer) return `${answer.datanode}: failed: ${answer.error}\n`;
-      const restored = action === 'restore' ? `${answer.restored} replicas restored, ` : '';
-      return `${answer.datanode}: ${restored}${answer.replicas} replicas in the trash, ${formatBytesWithUnit(answer.bytes)}\n`;
+    const lines = datanodes.map((response) => {
+      if ('error' in response) return `${response.datanode}: failed: ${response.error}\n`;
+      const restored = action === 'restore' ? `${response.restored} replicas restored, ` : '';
+      return `${response.datanode}: ${restored}${response.replicas} replicas in the trash, ${formatBytesWithUnit(response.bytes)}\n`;
     });
     printJsonOrText(terminal, json, { datanodes }, lines.join('') || 'No live datanode has a replica trash.\n');
-    return datanodes.some((answer) => 'error' in answer) ? 1 : 0;
+    return datanodes.some((response) => 'error' in response) ? 1 : 0;
   },
 };
 
@@ -41,7 +41,7 @@ export async function queryReplicaTrash(
   action: keyof typeof METHODS,
   address?: string,
 ): Promise<ReplicaTrashResponse[]> {
-  const ask = async (datanode: string): Promise<ReplicaTrashResponse[]> => {
+  const queryDatanode = async (datanode: string): Promise<ReplicaTrashResponse[]> => {
     try {
       return [{ datanode, ...(await admin.datanode(datanode, METHODS[action], {})) }];
     } catch (error) {
@@ -50,7 +50,7 @@ export async function queryReplicaTrash(
       return isApache && address === undefined ? [] : [{ datanode, error: error.message }];
     }
   };
-  if (address !== undefined) return ask(address);
+  if (address !== undefined) return queryDatanode(address);
   const { di } = await admin.namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
-  return (await Promise.all(di.map(({ id }) => ask(`${id.ipAddr}:${id.ipcPort}`)))).flat();
+  return (await Promise.all(di.map(({ id }) => queryDatanode(`${id.ipAddr}:${id.ipcPort}`)))).flat();
 }

@@ -45,13 +45,13 @@ export const dfsAdminReportSubcommand: DfsAdminSubcommand = {
     if (unknown !== undefined) {
       throw new UsageError(`${unknown} is not one of ${LISTS.map(({ word }) => word).join(', ')}`);
     }
-    const asked = LISTS.filter(({ word }) => args.some((each) => each.toLowerCase() === word));
-    const facts = await collect(namenodes, asked.length === 0 ? LISTS : asked);
+    const requested = LISTS.filter(({ word }) => args.some((each) => each.toLowerCase() === word));
+    const facts = await collect(namenodes, requested.length === 0 ? LISTS : requested);
     return printJsonOrText(
       terminal,
       json,
       facts,
-      json ? '' : summaryText(facts) + (await listsText(facts, asked.length > 0)),
+      json ? '' : summaryText(facts) + (await listsText(facts, requested.length > 0)),
     );
   },
 };
@@ -138,11 +138,11 @@ function blockLines({ replicated, erasureCoded, problem }: Facts): string[] {
 }
 
 /** Empty lists are only shown if the user has asked for them. */
-async function listsText({ datanodes }: Facts, asked: boolean): Promise<string> {
+async function listsText({ datanodes }: Facts, requested: boolean): Promise<string> {
   const nameOf = await lookUpHostNames(datanodes.flatMap(({ nodes }) => nodes));
   let text = '';
   for (const { title, nodes } of datanodes) {
-    if (nodes.length === 0 && !asked) continue;
+    if (nodes.length === 0 && !requested) continue;
     text += `${title} datanodes (${nodes.length}):\n\n`;
     for (const node of nodes) text += `${formatDatanodeReport(node, nameOf(node.id.ipAddr))}\n\n`;
   }

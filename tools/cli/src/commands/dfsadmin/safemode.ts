@@ -26,12 +26,12 @@ export const safemodeSubcommand: DfsAdminSubcommand = {
     const word = given.toLowerCase();
     const action = ACTIONS[word];
     if (action === undefined) throw new DfsAdminArgumentError();
-    const ask = async (checked: boolean): Promise<boolean> =>
+    const callSetSafeMode = async (checked: boolean): Promise<boolean> =>
       (await namenodes.call('setSafeMode', { action, checked })).result;
-    let on = await ask(false);
+    let on = await callSetSafeMode(false);
     while (on && word === 'wait') {
       await pause(systemClock, WAIT_MS);
-      on = await ask(false);
+      on = await callSetSafeMode(false);
     }
     if (on && word === 'leave') terminal.err(STAYS_ON);
     return printJsonOrText(terminal, json, { safeMode: on }, `Safe mode is ${on ? 'ON' : 'OFF'}\n`);

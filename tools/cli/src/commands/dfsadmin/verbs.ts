@@ -60,14 +60,14 @@ export function createCommandFromVerbs(
   const helpOf = (verb: string): string => `  ${usageOf(verb)}\n        ${verbs[verb]!.help}\n`;
   const help = `Usage: rfs ${name} [-fs hdfs://host:port] [--json] COMMAND\n\n${Object.keys(verbs).map(helpOf).join('')}`;
 
-  function printHelp(asked: string | undefined, terminal: Terminal): number {
-    const verb = `-${asked?.replace(/^-/, '')}`;
-    if (asked === undefined || Object.hasOwn(verbs, verb)) {
-      terminal.out(asked === undefined ? help : helpOf(verb));
+  function printHelp(topic: string | undefined, terminal: Terminal): number {
+    const verb = `-${topic?.replace(/^-/, '')}`;
+    if (topic === undefined || Object.hasOwn(verbs, verb)) {
+      terminal.out(topic === undefined ? help : helpOf(verb));
       return 0;
     }
     const names = Object.keys(verbs).map((known) => known.slice(1));
-    terminal.err(`Unknown command '${asked}'.\nValid help command names are:\n${names.join(', ')}\n`);
+    terminal.err(`Unknown command '${topic}'.\nValid help command names are:\n${names.join(', ')}\n`);
     return 1;
   }
 

@@ -86,24 +86,24 @@ export async function checkCluster(
 ): Promise<readonly DoctorFinding[]> {
   const found: DoctorFinding[] = [];
   let overview: ClusterOverviewResponse | undefined;
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     configuredHttpAddresses(authority, client.options.config).map(async (address) => {
       const beganMs = clock.nowMs();
       const url = client.urlOf(address, '/api/v1/overview');
-      const answer = await ask<ClusterOverviewResponse>(client, url);
+      const response = await fetchJson<ClusterOverviewResponse>(client, url);
       const endedMs = clock.nowMs();
-      return { name: url.origin, answer, middleMs: (beganMs + endedMs) / 2, uncertaintyMs: (endedMs - beganMs) / 2 };
+      return { name: url.origin, response, middleMs: (beganMs + endedMs) / 2, uncertaintyMs: (endedMs - beganMs) / 2 };
     }),
   );
   const unreachable: { readonly name: string; readonly reason: string }[] = [];
-  for (const { name, answer, middleMs, uncertaintyMs } of answers) {
-    if (typeof answer === 'string') {
-      unreachable.push({ name, reason: answer });
+  for (const { name, response, middleMs, uncertaintyMs } of responses) {
+    if (typeof response === 'string') {
+      unreachable.push({ name, reason: response });
       continue;
     }
     // A namenode that has just started may not know the leader that the others know.
-    if (overview === undefined || (overview.leader === null && answer.leader !== null)) overview = answer;
-    found.push(clockSkewFinding(name, answer.atMs - middleMs, uncertaintyMs));
+    if (overview === undefined || (overview.leader === null && response.leader !== null)) overview = response;
+    found.push(clockSkewFinding(name, response.atMs - middleMs, uncertaintyMs));
   }
   pushAll(
     found,
@@ -114,15 +114,15 @@ export async function checkCluster(
     ...found,
     ...statusMessageFindings(overview),
     ...toleranceOf(overview),
-    ...answers.flatMap(({ answer }) =>
-      typeof answer === 'string' || answer === overview ? [] : nameDirectoriesOf(answer),
+    ...responses.flatMap(({ response }) =>
+      typeof response === 'string' || response === overview ? [] : nameDirectoriesOf(response),
     ),
     ...storeOf(overview),
     ...experimentalStoreFindings(overview),
     ...backupFindings(overview),
     ...policiesOf(overview),
     ...retentionOf(overview),
-    ...storeMismatchFindings(answers),
+    ...storeMismatchFindings(responses),
     ...(overview.leader === null || overview.state.sentences.some(({ kind }) => kind === 'no-leader')
       ? [NO_LEADER]
       : await requestFromLeader(Boolean(overview.safeMode))),
@@ -142,10 +142,10 @@ export async function httpsPortsOf(authority: string, client: HttpClient): Promi
 /** All datanodes; empty if no namenode lists them. */
 export async function fetchDatanodes(authority: string, client: HttpClient): Promise<readonly ListedDatanode[]> {
   const namenodes = configuredHttpAddresses(authority, client.options.config);
-  const answers = await Promise.all(
-    namenodes.map((at) => ask<{ datanodes: ListedDatanode[] }>(client, client.urlOf(at, '/api/v1/datanodes'))),
+  const responses = await Promise.all(
+    namenodes.map((at) => fetchJson<{ datanodes: ListedDatanode[] }>(client, client.urlOf(at, '/api/v1/datanodes'))),
   );
-  return answers.find((answer) => typeof answer !== 'string')?.datanodes ?? [];
+  return responses.find((response) => typeof response !== 'string')?.datanodes ?? [];
 }
 
 /** The web ports of the live datanodes; empty if no namenode lists them. */
@@ -197,13 +197,15 @@ export function clockSkewFinding(name: string, aheadMs: number, uncertaintyMs: n
 /** The findings for the namenode's own status messages. */
 export function statusMessageFindings({ state: { sentences } }: ClusterOverviewResponse): readonly DoctorFinding[] {
   return sentences.map(({ kind, level, text, sinceMs, advice: step }) => {
-    const said = sinceMs === null ? text : text.replace('{since}', new Date(sinceMs).toLocaleString('sv'));
+    const message = sinceMs === null ? text : text.replace('{since}', new Date(sinceMs).toLocaleString('sv'));
     // Blocks that are queued while no replication is running may never be repaired.
-    if (level === 'ok' || (level === 'healing' && kind !== 'waiting')) return okFinding(said);
+    if (level === 'ok' || (level === 'healing' && kind !== 'waiting')) return okFinding(message);
     const next = step
       ? [step.text, ...step.commands].join('\n  ')
       : (REMEDIES_BY_STATUS_KIND[kind] ?? 'See the web console of the namenode.');
-    return level === 'danger' || STATE_UNKNOWN.includes(kind) ? errorFinding(said, next) : adviceFinding(said, next);
+    return level === 'danger' || STATE_UNKNOWN.includes(kind)
+      ? errorFinding(message, next)
+      : adviceFinding(message, next);
   });
 }
 
@@ -287,10 +289,10 @@ export function backupFindings({
  * its namenodes is far behind.
  */
 export function storeMismatchFindings(
-  answers: readonly { name: string; answer: ClusterOverviewResponse | string }[],
+  responses: readonly { name: string; response: ClusterOverviewResponse | string }[],
 ): readonly DoctorFinding[] {
-  const stores = answers.flatMap(({ name, answer }) =>
-    typeof answer === 'string' ? [] : [{ name, url: answer.store?.url ?? 'its own directory' }],
+  const stores = responses.flatMap(({ name, response }) =>
+    typeof response === 'string' ? [] : [{ name, url: response.store?.url ?? 'its own directory' }],
   );
   if (stores.every(({ url }) => url === stores[0]?.url)) return [];
   const list = stores.map(({ name, url }) => `${name} uses ${url}`).join(', ');
@@ -303,10 +305,10 @@ export function storeMismatchFindings(
 }
 
 /** Sends a request. Returns the reason as a string if there is no response. */
-async function ask<Answer>(client: HttpClient, url: URL): Promise<Answer | string> {
+async function fetchJson<Body>(client: HttpClient, url: URL): Promise<Body | string> {
   try {
     const response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    if (response.ok) return (await response.json()) as Answer;
+    if (response.ok) return (await response.json()) as Body;
     return parseRemoteException(await response.text(), `${url.host} responded with status ${response.status}`).message;
   } catch (error) {
     return describeFetchError(error as Error);

@@ -105,11 +105,11 @@ test('it is an error when the namenode does not know whether all data is there',
 });
 
 test('doctor reports a namenode that does not use the same store as the others', () => {
-  const answer = { atMs: 0, leader: 'nn1', namenodes: [], state: { sentences: [] } };
+  const response = { atMs: 0, leader: 'nn1', namenodes: [], state: { sentences: [] } };
   const store = { url: 'tikv://pd/main', available: true, checkpointLag: 0, cacheHitPercent: 0, readMs: 0 };
-  const remote = { name: 'nn1', answer: { ...answer, store } };
-  assert.deepEqual(storeMismatchFindings([remote, remote, { name: 'nn3', answer: 'timeout' }]), []);
-  const [found] = storeMismatchFindings([remote, { name: 'nn2', answer }]);
+  const remote = { name: 'nn1', response: { ...response, store } };
+  assert.deepEqual(storeMismatchFindings([remote, remote, { name: 'nn3', response: 'timeout' }]), []);
+  const [found] = storeMismatchFindings([remote, { name: 'nn2', response }]);
   assert.match(found?.text ?? '', /nn1 uses tikv:\/\/pd\/main, nn2 uses its own directory/);
 });
 

@@ -43,13 +43,13 @@ export async function checkErasureCoding(
 /** The finding for the namenode's response about one policy. */
 export function ecPolicyFinding(
   name: string,
-  answer: ECTopologyVerifierResultProto,
+  result: ECTopologyVerifierResultProto,
   mayBeUnused: boolean,
 ): DoctorFinding {
-  if (answer.isSupported) return okFinding(`There are enough datanodes and racks for ${name}.`);
-  if (mayBeUnused) return okFinding(`Before you use the default policy: ${answer.resultMessage}`);
+  if (result.isSupported) return okFinding(`There are enough datanodes and racks for ${name}.`);
+  if (mayBeUnused) return okFinding(`Before you use the default policy: ${result.resultMessage}`);
   return adviceFinding(
-    answer.resultMessage,
+    result.resultMessage,
     'With too few datanodes, erasure-coded files have less redundancy or cannot be written. With too few racks, ' +
       'they may not survive the loss of a rack. Add datanodes or racks, or use another policy and run rfs ec ' +
       `-disablePolicy -policy ${name}.`,

@@ -12,29 +12,32 @@ function status(epoch: number, second: Partial<RfsNameserviceProto> = {}, moves:
   return { epoch, nameservices, hasPaths: true, mountPoints: [], abandoned: [], moves: moves as RfsMoveProto[] };
 }
 
-function said(before: ReturnType<typeof status>, now = before): string {
+function findingsText(before: ReturnType<typeof status>, now = before): string {
   return federationFindings(before, now)
     .map(({ level, text }) => `${level}: ${text}`)
     .join('\n');
 }
 
 test('a nameservice that is down or stays behind is an error', () => {
-  assert.equal(said(status(0)), '');
-  assert.match(said(status(5, { problem: 'No leader' })), /^error: The directories of ns2 are unavailable. No leader$/);
-  assert.match(said(status(5, { epoch: 4 })), /^error: .* ns2 still has the mount table of epoch 4/);
-  assert.match(said(status(5, { epoch: 4 }), status(7, { epoch: 6 })), /^fine/);
+  assert.equal(findingsText(status(0)), '');
+  assert.match(
+    findingsText(status(5, { problem: 'No leader' })),
+    /^error: The directories of ns2 are unavailable. No leader$/,
+  );
+  assert.match(findingsText(status(5, { epoch: 4 })), /^error: .* ns2 still has the mount table of epoch 4/);
+  assert.match(findingsText(status(5, { epoch: 4 }), status(7, { epoch: 6 })), /^fine/);
 });
 
 test('doctor reports a frozen path only if the same procedure holds it in both samples', () => {
   const frozen = ['/a'];
-  assert.match(said(status(5, { frozen })), /^advice: Requests for \/a /);
-  assert.match(said(status(5, { frozen }), status(6, { frozen })), /^fine/);
+  assert.match(findingsText(status(5, { frozen })), /^advice: Requests for \/a /);
+  assert.match(findingsText(status(5, { frozen }), status(6, { frozen })), /^fine/);
 });
 
 test('doctor reports a failed subtree move until the path is moved again', () => {
   const failed = { id: 2, path: '/a', state: RfsMoveStateProto.FAILED, problem: 'It has a quota' };
-  assert.match(said(status(5, {}, [failed])), /^advice: Move 2 of \/a has failed: It has a quota$/);
-  assert.match(said(status(5, {}, [failed, { id: 4, path: '/a', state: RfsMoveStateProto.DONE }])), /^fine/);
+  assert.match(findingsText(status(5, {}, [failed])), /^advice: Move 2 of \/a has failed: It has a quota$/);
+  assert.match(findingsText(status(5, {}, [failed, { id: 4, path: '/a', state: RfsMoveStateProto.DONE }])), /^fine/);
 });
 
 test('the next step fits a restored root group, which knows no addresses and may be outdated', () => {

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 6000;
  * The delay before the second status query. A frozen path or an outdated mount table is normal for a moment, because
  * the root group polls the other groups once per second.
  */
-const SECOND_LOOK_MS = 2500;
+const SECOND_SAMPLE_DELAY_MS = 2500;
 const SEE_STATUS = 'See rfs federation status.';
 
 /** Asks the root group about the nameservices and the moves, and closes `admin`. One nameservice gives no finding. */
@@ -25,7 +25,7 @@ export async function checkFederation(admin: DfsAdminClient, clock: Clock): Prom
     const first = await admin.namenodes.call('rfsFederationStatus', {});
     const found = federationFindings(first, first);
     if (found.every(({ level }) => level === 'fine')) return found;
-    await pause(clock, SECOND_LOOK_MS);
+    await pause(clock, SECOND_SAMPLE_DELAY_MS);
     return federationFindings(first, await admin.namenodes.call('rfsFederationStatus', {}));
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;

@@ -65,10 +65,10 @@ async function loginToItself(principal: string, keytab: string): Promise<Failure
   const server = acceptorFromKeytab(principal, keytab).accept();
   const client = loginFromKeytab(principal, keytab).initiate(principal, 'kerberos');
   const token = await client.step();
-  const answer = isFailure(token) ? token : await server.step(token);
+  const response = isFailure(token) ? token : await server.step(token);
   client.dispose();
   server.dispose();
-  return isFailure(answer) ? answer : undefined;
+  return isFailure(response) ? response : undefined;
 }
 
 async function checkLogin({ user, credentials }: ClientConfig, address: Address): Promise<DoctorFinding[]> {
@@ -82,12 +82,12 @@ async function checkLogin({ user, credentials }: ClientConfig, address: Address)
     identity,
     ...timing,
   });
-  const answer = await callAsync(client, protocols.client, 'getHAServiceState', {});
+  const response = await callAsync(client, protocols.client, 'getHAServiceState', {});
   client.close();
   const name = formatAddress(address);
-  if (!isFailure(answer)) return [okFinding(`The namenode at ${name} accepts the login of ${user}.`)];
+  if (!isFailure(response)) return [okFinding(`The namenode at ${name} accepts the login of ${user}.`)];
   // The check of the cluster reports a namenode that does not respond.
-  return answer.code === 'ConnectException' ? [] : [findingOf(`The login at ${name} fails. ${answer.message}`)];
+  return response.code === 'ConnectException' ? [] : [findingOf(`The login at ${name} fails. ${response.message}`)];
 }
 
 function findingOf(text: string): DoctorFinding {

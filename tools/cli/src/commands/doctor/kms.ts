@@ -14,14 +14,14 @@ const PATH = clientOptions.keyProviderPath.key;
 export async function checkKms(admin: DfsAdminClient, client: ClientConfig, clock: Clock): Promise<DoctorFinding[]> {
   let kms: KmsClient | undefined;
   const zones: EncryptionZoneProto[] = [];
-  let told: string | undefined;
+  let providerUri: string | undefined;
   let timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   try {
-    told = (await admin.namenodes.call('getServerDefaults', {})).serverDefaults.keyProviderUri;
-    for (let more = true; more; ) {
+    providerUri = (await admin.namenodes.call('getServerDefaults', {})).serverDefaults.keyProviderUri;
+    for (let hasMore = true; hasMore; ) {
       const page = await admin.namenodes.call('listEncryptionZones', { id: zones.at(-1)?.id ?? 0 });
       for (const zone of page.zones) zones.push(zone);
-      more = page.hasMore && page.zones.length > 0;
+      hasMore = page.hasMore && page.zones.length > 0;
     }
   } catch (error) {
     // The cluster check reports namenodes that do not respond. Only superusers may list zones.
@@ -30,10 +30,10 @@ export async function checkKms(admin: DfsAdminClient, client: ClientConfig, cloc
     timer.cancel();
     admin.close();
   }
-  if (!told && zones.length > 0) {
+  if (!providerUri && zones.length > 0) {
     return [errorFinding('There are encryption zones, but the namenode has no KMS.', `Set ${PATH} for the namenodes.`)];
   }
-  const uri = told || client.config.get(clientOptions.keyProviderPath);
+  const uri = providerUri || client.config.get(clientOptions.keyProviderPath);
   if (uri === undefined) return [];
   timer = clock.setTimer(TIMEOUT_MS, () => kms?.close());
   try {

@@ -8,7 +8,7 @@ const REJOIN =
   'for the cluster secret, and restart them without --bootstrap. Then restart the datanodes.';
 
 /** What the namenode at an RPC address says about its group. */
-interface Answer extends Pick<RaftGroupDescription, 'clusterId' | 'incarnation'> {
+interface MemberResponse extends Pick<RaftGroupDescription, 'clusterId' | 'incarnation'> {
   readonly rpc: string;
 }
 
@@ -22,24 +22,26 @@ export async function checkRaftGroups(
   admin: RaftGroupAdminClient,
   nameservices: readonly (readonly string[])[],
 ): Promise<{ found: DoctorFinding[]; answering: string[] }> {
-  const ask = (rpc: string): Promise<Answer[]> =>
+  const describeMember = (rpc: string): Promise<MemberResponse[]> =>
     admin.group(rpc, 'describe', {}).then(
-      (answer) => [{ ...answer, rpc }],
+      (response) => [{ ...response, rpc }],
       (error) => (error instanceof FailureError ? [] : Promise.reject(error)),
     );
-  const answers = (await Promise.all([...new Set(nameservices.flat())].map(ask)).finally(() => admin.close())).flat();
-  const splits = splitGroups(answers);
+  const responses = (
+    await Promise.all([...new Set(nameservices.flat())].map(describeMember)).finally(() => admin.close())
+  ).flat();
+  const splits = splitGroups(responses);
   const distinct = [...new Map(nameservices.map((addresses) => [addresses.join(), addresses])).values()];
-  const found = splits.length > 0 ? splits : distinct.flatMap((addresses) => oneCluster(addresses, answers));
-  return { found, answering: answers.map(({ rpc }) => rpc) };
+  const found = splits.length > 0 ? splits : distinct.flatMap((addresses) => oneCluster(addresses, responses));
+  return { found, answering: responses.map(({ rpc }) => rpc) };
 }
 
 /**
  * Checks that the namenodes have the same cluster id. Namenodes that were bootstrapped separately have different ids.
  */
-function oneCluster(addresses: readonly string[], answers: readonly Answer[]): DoctorFinding[] {
+function oneCluster(addresses: readonly string[], responses: readonly MemberResponse[]): DoctorFinding[] {
   if (addresses.length < 2) return [];
-  const members = answers.filter(({ rpc, clusterId }) => addresses.includes(rpc) && clusterId !== '');
+  const members = responses.filter(({ rpc, clusterId }) => addresses.includes(rpc) && clusterId !== '');
   if (new Set(members.map(({ clusterId }) => clusterId)).size > 1) {
     const texts = members.map(({ rpc, clusterId }) => `${rpc} has ${clusterId}`);
     return [
@@ -56,8 +58,8 @@ function oneCluster(addresses: readonly string[], answers: readonly Answer[]): D
 }
 
 /** An error for each cluster id that has several groups. */
-function splitGroups(answers: readonly Answer[]): DoctorFinding[] {
-  const members = answers.flatMap(({ incarnation, ...rest }) => (incarnation ? [{ ...rest, incarnation }] : []));
+function splitGroups(responses: readonly MemberResponse[]): DoctorFinding[] {
+  const members = responses.flatMap(({ incarnation, ...rest }) => (incarnation ? [{ ...rest, incarnation }] : []));
   return [...new Set(members.map(({ clusterId }) => clusterId))].flatMap((clusterId) => {
     const own = members.filter((member) => member.clusterId === clusterId);
     const groups = [...new Map(own.map(({ incarnation }) => [incarnation.id, incarnation])).values()];

@@ -27,10 +27,10 @@ export async function checkReplicaTrash(admin: DfsAdminClient, clock: Clock): Pr
 }
 
 /** The findings for the datanodes' responses. Without datanodes there is no finding. */
-export function replicaTrashFindings(answers: readonly ReplicaTrashResponse[]): readonly DoctorFinding[] {
+export function replicaTrashFindings(responses: readonly ReplicaTrashResponse[]): readonly DoctorFinding[] {
   const found: DoctorFinding[] = [];
-  const replicas = answers.reduce((sum, answer) => sum + ('error' in answer ? 0 : answer.replicas), 0);
-  const failed = answers.filter((answer) => 'error' in answer).length;
+  const replicas = responses.reduce((sum, response) => sum + ('error' in response ? 0 : response.replicas), 0);
+  const failed = responses.filter((response) => 'error' in response).length;
   if (replicas > 0) {
     const next =
       'This is normal if files were deleted by fsck, or while a datanode was down. If files or blocks are missing, start the ' +
@@ -40,7 +40,7 @@ export function replicaTrashFindings(answers: readonly ReplicaTrashResponse[]): 
   }
   if (failed > 0)
     found.push(adviceFinding(`Datanodes that did not report their replica trash: ${failed}.`, SEE_STATUS));
-  return found.length > 0 || answers.length === 0
+  return found.length > 0 || responses.length === 0
     ? found
     : [okFinding('The replica trash of the live datanodes is empty.')];
 }

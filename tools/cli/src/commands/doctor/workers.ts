@@ -73,11 +73,11 @@ async function fetchMetrics(url: URL, http: HttpClient): Promise<{ host: string;
 }
 
 /** All daemons that could not be queried yield one finding, because they usually have one cause. */
-export function summarizeWorkerFindings(answers: readonly (DoctorFinding[] | string)[]): DoctorFinding[] {
-  const found = answers.flatMap((answer) => (typeof answer === 'string' ? [] : answer));
-  const reasons = answers.filter((answer) => typeof answer === 'string');
+export function summarizeWorkerFindings(results: readonly (DoctorFinding[] | string)[]): DoctorFinding[] {
+  const found = results.flatMap((reply) => (typeof reply === 'string' ? [] : reply));
+  const reasons = results.filter((reply) => typeof reply === 'string');
   if (reasons.length === 0) return found;
-  const text = `The worker threads of ${reasons.length} of ${answers.length} daemons were not checked (${reasons[0]}).`;
+  const text = `The worker threads of ${reasons.length} of ${results.length} daemons were not checked (${reasons[0]}).`;
   return [
     ...found,
     adviceFinding(

@@ -13,15 +13,15 @@ const FIRST_PAUSE_MS = 20;
 const LONGEST_PAUSE_MS = 500;
 const WIPE = '\r\x1b[K';
 
-/** Starts a move, and with `waits` polls it until it finishes. Throws FailureError unless it succeeds. */
+/** Starts a move, and with `shouldWait` polls it until it finishes. Throws FailureError unless it succeeds. */
 export async function startSubtreeMove(
   calls: NamenodeCalls,
   request: RfsMoveRequestProto,
-  waits: boolean,
+  shouldWait: boolean,
   terminal: Terminal,
 ): Promise<AdminCommandOutput> {
   const { id } = await calls.call('rfsMove', request);
-  return waits ? waitForSubtreeMove(calls, id, terminal) : [{ id }, `Move ${id} is accepted. ${nextSteps(id)}`];
+  return shouldWait ? waitForSubtreeMove(calls, id, terminal) : [{ id }, `Move ${id} is accepted. ${nextSteps(id)}`];
 }
 
 /** Polls a move until it finishes. Throws FailureError unless it succeeds. */
@@ -48,7 +48,7 @@ export async function waitForSubtreeMove(
  */
 async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop: AbortSignal): Promise<RfsMoveProto> {
   const stopped = new Promise<never>((_resolve, reject) => stop.addEventListener('abort', () => reject(stop.reason)));
-  let told: string | undefined;
+  let lastReported: string | undefined;
   for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(1.5 * pauseMs, LONGEST_PAUSE_MS)) {
     await Promise.race([pause(systemClock, pauseMs), stopped]);
     const status = await Promise.race([calls.attempt('rfsFederationStatus', {}), stopped]);
@@ -59,9 +59,9 @@ async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop
     if (move === undefined && !isFailure(status)) throw refusal(`Move ${id} has ended, and is no longer listed.`);
     if (move?.endedMs !== undefined) return move;
     const problem = isFailure(status) ? status.message : move?.problem;
-    if (problem !== undefined && problem !== told && pauseMs === LONGEST_PAUSE_MS) {
+    if (problem !== undefined && problem !== lastReported && pauseMs === LONGEST_PAUSE_MS) {
       terminal.err(`${terminal.interactive ? WIPE : ''}Move ${id} is waiting: ${problem}\n`);
-      told = problem;
+      lastReported = problem;
     }
     if (move !== undefined && terminal.interactive) terminal.err(`${WIPE}${progressText(move)}`);
   }

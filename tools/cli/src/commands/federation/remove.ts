@@ -10,13 +10,13 @@ export async function removeNameservice(
   request: RfsRemoveNameserviceRequestProto,
   terminal: Terminal,
 ): Promise<AdminCommandOutput> {
-  let answer = await calls.call('rfsRemoveNameservice', request);
-  while (answer.moveId !== undefined) {
-    await waitForSubtreeMove(calls, answer.moveId, terminal);
-    answer = await calls.call('rfsRemoveNameservice', request);
+  let response = await calls.call('rfsRemoveNameservice', request);
+  while (response.moveId !== undefined) {
+    await waitForSubtreeMove(calls, response.moveId, terminal);
+    response = await calls.call('rfsRemoveNameservice', request);
   }
   const { name, isLost, isConfirmed, deletesBlocks } = request;
-  const { lost } = answer;
+  const { lost } = response;
   if (!isLost) return [{ removed: name }, `${name} is removed. Stop its namenodes.`];
   // An earlier run may already have released the blocks for deletion.
   const keepsBlocks = isConfirmed

@@ -167,9 +167,9 @@ test('rm -safely asks before it deletes more files than the limit', async () => 
   await good('-mkdir', '/many');
   await good('-touchz', '/many/a', '/many/b');
   const args = ['-D', 'hadoop.shell.safely.delete.limit.num.files=1', '-rm', '-r', '-safely', '/many'];
-  const asked = await fs(args, [Buffer.from('n\n')]);
-  assert.deepEqual([asked.code, asked.out], [0, '']);
-  assert.equal(asked.err, 'Proceed deleting 2 files? (Y or N) Delete aborted at user request.\n\n');
+  const prompted = await fs(args, [Buffer.from('n\n')]);
+  assert.deepEqual([prompted.code, prompted.out], [0, '']);
+  assert.equal(prompted.err, 'Proceed deleting 2 files? (Y or N) Delete aborted at user request.\n\n');
   assert.equal((await fs(args, [Buffer.from('y\n')])).out, 'Deleted /many\n');
 });
 

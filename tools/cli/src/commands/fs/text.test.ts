@@ -20,13 +20,13 @@ const work = mkdtempSync(join(tmpdir(), 'rfs-text-'));
 after(() => rmSync(work, { recursive: true }));
 
 /** The output of `-text` for a file with this name and content. */
-function textOf(name: string, content: Uint8Array | string): Promise<FsShellRunResult> {
+function runText(name: string, content: Uint8Array | string): Promise<FsShellRunResult> {
   writeFileSync(join(work, name), typeof content === 'string' ? Buffer.from(content, 'base64') : content);
   return runFsShellInProcess(['-fs', 'file:///', '-text', name], work);
 }
 
 async function shown(name: string, content: Uint8Array | string): Promise<string> {
-  const outcome = await textOf(name, content);
+  const outcome = await runText(name, content);
   assert.deepEqual({ code: outcome.code, err: outcome.err }, { code: 0, err: '' });
   return outcome.out;
 }
@@ -78,13 +78,13 @@ test('text reports the problem of a damaged file, and continues with the next on
     ['cut', cut, /cut: the data ends \d+ bytes too early/],
     ['odd.gz', Buffer.from('no gzip'), /odd\.gz: not in gzip format/],
   ] as const) {
-    const outcome = await textOf(name, content);
+    const outcome = await runText(name, content);
     assert.equal(outcome.code, 1);
     assert.match(outcome.err, problem);
   }
-  const strange = Buffer.from(SAMPLE_SEQUENCE_FILE, 'base64').toString('latin1').replace('io.Text', 'io.Test');
+  const unknownClass = Buffer.from(SAMPLE_SEQUENCE_FILE, 'base64').toString('latin1').replace('io.Text', 'io.Test');
   assert.match(
-    (await textOf('strange', Buffer.from(strange, 'latin1'))).err,
+    (await runText('strange', Buffer.from(unknownClass, 'latin1'))).err,
     /can't load class: org.apache.hadoop.io.Test/,
   );
 });

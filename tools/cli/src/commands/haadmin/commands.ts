@@ -22,7 +22,7 @@ export interface HaAdminSubcommand {
 const BY_USER = { reqInfo: { reqSource: 0 as const } };
 /** A new node must be able to vote within this time. */
 const VOTE_MS = 10 * 60_000;
-const LOOK_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 const STATES: Readonly<Record<number, string>> = {
   [State.INITIALIZING]: 'initializing',
@@ -219,6 +219,6 @@ async function votes(admin: RaftGroupAdminClient, name: string): Promise<void> {
       const message = found === undefined ? `${name} has not joined the group` : `${name} has not caught up`;
       throw new FailureError(failure('SocketTimeoutException', message));
     }
-    await pause(systemClock, LOOK_MS);
+    await pause(systemClock, POLL_INTERVAL_MS);
   }
 }

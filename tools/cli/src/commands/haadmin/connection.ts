@@ -78,16 +78,16 @@ export class RaftGroupAdminClient {
     let found: RaftGroupDescription | undefined;
     for (const { rpc } of this.services) {
       try {
-        const answer = await this.group(rpc, 'describe', {});
-        if (answer.members.length === 0) {
+        const response = await this.group(rpc, 'describe', {});
+        if (response.members.length === 0) {
           const text = `The namenode at ${rpc} has not joined its Raft group yet, and no member responds. See its log`;
           notJoined = new FailureError(failure('IOException', text));
           continue;
         }
-        const leader = answer.members.find(({ member }) => member.id === answer.leader);
-        if (answer.leading || leader === undefined) found ??= answer;
+        const leader = response.members.find(({ member }) => member.id === response.leader);
+        if (response.leading || leader === undefined) found ??= response;
         else return await this.group(leader.member.rpc, 'describe', {});
-        if (answer.leading) return answer;
+        if (response.leading) return response;
       } catch (error) {
         refusal = error;
       }
@@ -135,7 +135,7 @@ export class RaftGroupAdminClient {
     method: Name,
     request: MessageOf<GroupMethods[Name]['request']>,
   ): Promise<MessageOf<GroupMethods[Name]['response']>> {
-    return this.ask(raftGroupProtocol, rpc, method, request, method === 'describe' ? DESCRIBE_MS : CALL_MS);
+    return this.call(raftGroupProtocol, rpc, method, request, method === 'describe' ? DESCRIBE_MS : CALL_MS);
   }
 
   ha<Name extends keyof HaMethods & string>(
@@ -143,14 +143,14 @@ export class RaftGroupAdminClient {
     method: Name,
     request: MessageOf<HaMethods[Name]['request']>,
   ): Promise<MessageOf<HaMethods[Name]['response']>> {
-    return this.ask(protocols.haService, rpc, method, request, CALL_MS);
+    return this.call(protocols.haService, rpc, method, request, CALL_MS);
   }
 
   close(): void {
     for (const client of this.clients.values()) client.close();
   }
 
-  private async ask<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
+  private async call<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     rpc: string,
     method: Name,

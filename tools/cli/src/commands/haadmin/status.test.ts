@@ -11,12 +11,15 @@ function statusWith(differences: Readonly<Record<number, Partial<RaftGroupDescri
     matchIndex: 9,
     reachable: true,
   });
-  const said = (self: number): RaftGroupDescription => ({
+  const descriptionOf = (self: number): RaftGroupDescription => ({
     ...{ clusterId: 'CID-1', leader: 1, term: 3, firstIndex: 1, lastIndex: 9, committedIndex: 9, appliedIndex: 9 },
     ...{ self, leading: self === 1, members: [1, 2, 3].map(listed), release: '1.9.0', datanodes: [] },
     ...differences[self],
   });
-  const admin = { describe: async () => said(1), group: async (rpc: string) => said(Number(rpc.at(-1))) };
+  const admin = {
+    describe: async () => descriptionOf(1),
+    group: async (rpc: string) => descriptionOf(Number(rpc.at(-1))),
+  };
   return fetchRaftGroupStatus(admin as unknown as RaftGroupAdminClient);
 }
 

@@ -37,8 +37,8 @@ export const explainAccessCommand: Command = {
         throw new UsageError('expected a user and a path');
       const { client, path } = openMetadataExportClient(generic, context, wanted);
       const query = new URLSearchParams({ user, path, address: parsed.address ?? '' });
-      const answer = (await fetchConsoleApiJson(client, `/api/v1/access?${query}`)) as Explained;
-      terminal.out(parsed.json ? `${JSON.stringify(answer)}\n` : textOf(user, path, answer));
+      const explanation = (await fetchConsoleApiJson(client, `/api/v1/access?${query}`)) as Explained;
+      terminal.out(parsed.json ? `${JSON.stringify(explanation)}\n` : formatAccess(user, path, explanation));
       return 0;
     } catch (error) {
       return reportCommandError('access', error, terminal);
@@ -46,7 +46,7 @@ export const explainAccessCommand: Command = {
   },
 };
 
-function textOf(user: string, path: string, { groups, actions }: Explained): string {
+function formatAccess(user: string, path: string, { groups, actions }: Explained): string {
   const width = actions.reduce((widest, { action }) => Math.max(widest, action.length), 0);
   const lines = actions.map(
     ({ action, allowed, reason }) => `  ${action.padEnd(width)}  ${allowed ? 'yes' : 'no '}  ${reason}\n`,

@@ -94,10 +94,10 @@ const VERBS: Readonly<Record<string, AdminVerb>> = {
 
 async function listZones({ namenodes }: DfsAdminClient): Promise<AdminVerbOutput> {
   const json: { path: string; keyName: string }[] = [];
-  for (let id = 0, more = true; more; ) {
+  for (let id = 0, hasNextPage = true; hasNextPage; ) {
     const { zones, hasMore } = await namenodes.call('listEncryptionZones', { id });
     for (const { path, keyName } of zones) json.push({ path, keyName });
-    [id, more] = [zones.at(-1)?.id ?? id, hasMore && zones.length > 0];
+    [id, hasNextPage] = [zones.at(-1)?.id ?? id, hasMore && zones.length > 0];
   }
   return { json, text: tableText(json.map(({ path, keyName }) => [path, keyName])) };
 }
@@ -160,10 +160,10 @@ const FAILURES =
 
 async function listReencryptions({ namenodes }: DfsAdminClient): Promise<AdminVerbOutput> {
   const all: ZoneReencryptionStatusProto[] = [];
-  for (let more = true; more; ) {
+  for (let hasNextPage = true; hasNextPage; ) {
     const { statuses, hasMore } = await namenodes.call('listReencryptionStatus', { id: all.at(-1)?.id ?? 0 });
     for (const status of statuses) all.push(status);
-    more = hasMore && statuses.length > 0;
+    hasNextPage = hasMore && statuses.length > 0;
   }
   const rows = all.map((status) => [
     ...[status.path, STATES[status.state], status.ezKeyVersionName, formatHadoopTime(status.submissionTime)],

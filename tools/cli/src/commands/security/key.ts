@@ -31,7 +31,7 @@ interface Job {
   readonly provider: string;
   readonly terminal: Terminal;
   /** Prints a line, unless JSON is wanted. */
-  readonly say: (line: string) => void;
+  readonly printLine: (line: string) => void;
 }
 
 /**
@@ -62,7 +62,7 @@ const create: Verb = (words) => {
   if (!Number.isInteger(length) || length <= 0) throw new UsageError('-size must be a number of bits, such as 256');
   const [description, attributes] = [popOptionValue(words, '-description'), attributesIn(words)];
   const key = { name: keyName(words), cipher, length, description, attributes };
-  return async ({ kms, provider, say }) => {
+  return async ({ kms, provider, printLine }) => {
     await kms.createKey(key);
     const pairs =
       attributes &&
@@ -70,17 +70,19 @@ const create: Verb = (words) => {
         .map((pair) => pair.join('='))
         .join(', ')}}`;
     const options = `cipher='${cipher}', bitLength=${length}, description='${description ?? null}', attributes=${pairs ?? null}`;
-    say(`${key.name} has been successfully created with options Options{${options}}.\n${provider} has been updated.`);
+    printLine(
+      `${key.name} has been successfully created with options Options{${options}}.\n${provider} has been updated.`,
+    );
     return key;
   };
 };
 
 const roll: Verb = (words) => {
   const name = keyName(words);
-  return async ({ kms, provider, say }) => {
-    say(`Rolling key version from KeyProvider: ${provider}\n  for key name: ${name}`);
+  return async ({ kms, provider, printLine }) => {
+    printLine(`Rolling key version from KeyProvider: ${provider}\n  for key name: ${name}`);
     const versionName = await kms.rollKey(name);
-    say(`${name} has been successfully rolled.\n${provider} has been updated.`);
+    printLine(`${name} has been successfully rolled.\n${provider} has been updated.`);
     return { name, versionName };
   };
 };
@@ -88,28 +90,28 @@ const roll: Verb = (words) => {
 const remove: Verb = (words) => {
   const isForced = [popFlag(words, '-f'), popFlag(words, '-force')].includes(true);
   const name = keyName(words);
-  return async ({ kms, provider, terminal, say }) => {
-    const question = `You are about to DELETE all versions of key ${name} from KeyProvider ${provider}. Continue?`;
-    if (!isForced && !(await confirm(question, terminal))) {
-      say(`${name} has not been deleted.`);
+  return async ({ kms, provider, terminal, printLine }) => {
+    const prompt = `You are about to DELETE all versions of key ${name} from KeyProvider ${provider}. Continue?`;
+    if (!isForced && !(await confirm(prompt, terminal))) {
+      printLine(`${name} has not been deleted.`);
       return undefined;
     }
-    say(`Deleting key: ${name} from KeyProvider: ${provider}`);
+    printLine(`Deleting key: ${name} from KeyProvider: ${provider}`);
     await kms.deleteKey(name);
-    say(`${name} has been successfully deleted.\n${provider} has been updated.`);
+    printLine(`${name} has been successfully deleted.\n${provider} has been updated.`);
     return { name };
   };
 };
 
 const list: Verb = (words) => {
   const withMetadata = popFlag(words, '-metadata');
-  return async ({ kms, provider, say }) => {
+  return async ({ kms, provider, printLine }) => {
     const names = await kms.keyNames();
-    say(`Listing keys for KeyProvider: ${provider}`);
+    printLine(`Listing keys for KeyProvider: ${provider}`);
     const keys: unknown[] = [];
     for (const name of names) {
       const metadata = withMetadata ? await kms.metadata(name) : undefined;
-      say(metadata === undefined ? name : `${name} : ${metadataText(metadata)}`);
+      printLine(metadata === undefined ? name : `${name} : ${metadataText(metadata)}`);
       keys.push(metadata ?? { name });
     }
     return keys;
@@ -118,10 +120,10 @@ const list: Verb = (words) => {
 
 const invalidateCache: Verb = (words) => {
   const name = keyName(words);
-  return async ({ kms, provider, say }) => {
-    say(`Invalidating cache on KeyProvider: ${provider}\n  for key name: ${name}`);
+  return async ({ kms, provider, printLine }) => {
+    printLine(`Invalidating cache on KeyProvider: ${provider}\n  for key name: ${name}`);
     await kms.invalidateCache(name);
-    say(`Cached keyversions of ${name} has been successfully invalidated.\n${provider} has been updated.`);
+    printLine(`Cached keyversions of ${name} has been successfully invalidated.\n${provider} has been updated.`);
     return { name };
   };
 };
@@ -139,8 +141,8 @@ function metadataText({ cipher, length, description, created, versions, attribut
   );
 }
 
-async function confirm(question: string, terminal: Terminal): Promise<boolean> {
-  terminal.err(`${question} (Y or N) `);
+async function confirm(prompt: string, terminal: Terminal): Promise<boolean> {
+  terminal.err(`${prompt} (Y or N) `);
   let answer = '';
   const input = new StandardInput();
   for await (const chunk of input) {
@@ -176,8 +178,8 @@ export const keyCommand: Command = {
       if (kms === undefined) {
         throw new UsageError('no KMS is configured. Specify -provider, or set hadoop.security.key.provider.path');
       }
-      const say = (line: string): void => void (isJson || terminal.out(`${line}\n`));
-      const result = await work({ kms, provider: kms.uri, terminal, say });
+      const printLine = (line: string): void => void (isJson || terminal.out(`${line}\n`));
+      const result = await work({ kms, provider: kms.uri, terminal, printLine });
       if (isJson && result !== undefined) terminal.out(`${JSON.stringify(result)}\n`);
       return result === undefined ? 1 : 0;
     } catch (error) {

@@ -72,14 +72,14 @@ async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
   const reasons: string[] = [];
   for (const namenode of namenodes) {
     const url = client.urlOf(namenode, '/auth/methods');
-    const answer = await client
+    const response = await client
       .fetchWithoutLogin(url, { signal: AbortSignal.timeout(TIMEOUT_MS) })
       .catch(describeFetchError);
-    if (typeof answer === 'string') {
-      reasons.push(`${url.origin}: ${answer}`);
+    if (typeof response === 'string') {
+      reasons.push(`${url.origin}: ${response}`);
       continue;
     }
-    const { oidc } = answer.ok ? ((await answer.json()) as LoginMethods) : { oidc: undefined };
+    const { oidc } = response.ok ? ((await response.json()) as LoginMethods) : { oidc: undefined };
     if (oidc !== undefined) return { namenode, oidc };
     throw new UsageError(`${url.origin} has no OIDC provider (rfs.oidc.issuer). Use kinit, or "rfs token create"`);
   }
@@ -88,13 +88,13 @@ async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
 
 async function fetchToken(client: HttpClient, namenode: Address, renewer = '') {
   const url = client.urlOf(namenode, `/webhdfs/v1/?${new URLSearchParams({ op: 'GETDELEGATIONTOKEN', renewer })}`);
-  const answer = await client.fetch(url).catch((error) => {
+  const response = await client.fetch(url).catch((error) => {
     throw new FailureError(fetchErrorToRefusal(error, url.host));
   });
-  const text = await answer.text();
-  const token = answer.ok
+  const text = await response.text();
+  const token = response.ok
     ? tokenFromUrlString(JSON.parse(text).Token.urlString)
-    : parseRemoteException(text, `${url.host} responded with status ${answer.status}`);
+    : parseRemoteException(text, `${url.host} responded with status ${response.status}`);
   if (isFailure(token)) throw new FailureError(token);
   return token;
 }

@@ -39,23 +39,23 @@ export function findImportCycles({ files, packages }: Project): Finding[] {
 
 /** A shortest path from `start` back to itself, without the end. */
 function wayBack(start: string, next: ReadonlyMap<string, readonly string[]>): string[] | undefined {
-  const cameFrom = new Map<string, string>();
+  const predecessors = new Map<string, string>();
   const queue = [start];
   for (let at = queue.shift(); at !== undefined; at = queue.shift()) {
     for (const to of next.get(at) ?? []) {
-      if (to === start) return chain(at, start, cameFrom);
-      if (cameFrom.has(to)) continue;
-      cameFrom.set(to, at);
+      if (to === start) return chain(at, start, predecessors);
+      if (predecessors.has(to)) continue;
+      predecessors.set(to, at);
       queue.push(to);
     }
   }
   return undefined;
 }
 
-function chain(last: string, start: string, cameFrom: ReadonlyMap<string, string>): string[] {
+function chain(last: string, start: string, predecessors: ReadonlyMap<string, string>): string[] {
   const way = [last];
   for (let at = last; at !== start; ) {
-    at = cameFrom.get(at) as string;
+    at = predecessors.get(at) as string;
     way.unshift(at);
   }
   return way;

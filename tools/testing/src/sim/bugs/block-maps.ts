@@ -116,6 +116,8 @@ export function ignoreDeletionReportsBug({ running }: SimMember): void {
   const handler = running?.server?.blocks.datanodeHandler;
   if (handler === undefined) return;
   const take = handler.incrementalReport.bind(handler);
-  const isHeard = ({ status }: IncrementalReportEntry): boolean => status !== 'DELETED' || running!.replicator.leading;
-  handler.incrementalReport = (uuid, storage, entries, nowMs) => take(uuid, storage, entries.filter(isHeard), nowMs);
+  const isDelivered = ({ status }: IncrementalReportEntry): boolean =>
+    status !== 'DELETED' || running!.replicator.leading;
+  handler.incrementalReport = (uuid, storage, entries, nowMs) =>
+    take(uuid, storage, entries.filter(isDelivered), nowMs);
 }

@@ -111,14 +111,14 @@ export function leaseFromResponseTimeBug({ running }: SimMember): void {
   if (core === undefined) return;
   const { reads } = raftMemberInternalsOf(core);
   const confirm = reads.confirm.bind(reads);
-  let heardMs = Number.NEGATIVE_INFINITY;
+  let lastContactMs = Number.NEGATIVE_INFINITY;
   reads.confirm = (round) => {
     const before = reads.confirmedTick;
     const confirmed = confirm(round);
-    if (reads.confirmedTick > before) heardMs = process.monotonicMs();
+    if (reads.confirmedTick > before) lastContactMs = process.monotonicMs();
     return confirmed;
   };
-  replicator.leased = () => replicator.leading && process.monotonicMs() - heardMs < elections.leaseMs;
+  replicator.leased = () => replicator.leading && process.monotonicMs() - lastContactMs < elections.leaseMs;
 }
 
 /** Also trusts its lease after it has told another member to take over the leadership. */

@@ -19,7 +19,7 @@ export function forgetVoteBug(member: SimMember): void {
 
 /** Reports a write as synced before the sync has happened. */
 export function diskWithoutSyncBug(disk: SimulatedDisk, scheduler: SimScheduler): Disk {
-  const hasty = (file: DiskFile): DiskFile => {
+  const withoutSync = (file: DiskFile): DiskFile => {
     let closed = false;
     return {
       size: () => file.size(),
@@ -42,11 +42,11 @@ export function diskWithoutSyncBug(disk: SimulatedDisk, scheduler: SimScheduler)
     list: (directory) => disk.list(directory),
     makeDirectory: (directory) => disk.makeDirectory(directory),
     open: (path) => disk.open(path),
-    openSynced: (path) => hasty(disk.open(path)),
+    openSynced: (path) => withoutSync(disk.open(path)),
     createSynced: (path, done) =>
       disk.createSynced(path, (error, file) => {
         file?.close();
-        done(error, error === null ? hasty(disk.open(path)) : null);
+        done(error, error === null ? withoutSync(disk.open(path)) : null);
       }),
     exists: (path) => disk.exists(path),
     remove: (path, done) => disk.remove(path, done),

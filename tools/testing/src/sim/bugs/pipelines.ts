@@ -16,7 +16,7 @@ const OUTAGES = {
 export const PIPELINE_BUGS = [
   { name: 'pipelines: a replica rejoins without all acknowledged bytes', inside: rejoinWithAnyLength },
   { name: 'pipelines: a datanode stays silent after a heartbeat', inside: staySilent },
-  { name: 'pipelines: a recovery omits the datanodes that were heard before its primary', inside: omitHeardEarlier },
+  { name: 'pipelines: a recovery omits the datanodes that were heard before its primary', inside: omitEarlierContacts },
 ].map(({ name, inside }) => ({ name, events: 100_000, options: OUTAGES, bugHooks: { inside } }));
 
 function rejoinWithAnyLength({ world }: SimMember): void {
@@ -38,7 +38,7 @@ function staySilent({ running }: SimMember): void {
   topology.setSilent = (datanode, isSilent) => setSilent(datanode, isSilent || datanode.isSilent);
 }
 
-function omitHeardEarlier({ running }: SimMember): void {
+function omitEarlierContacts({ running }: SimMember): void {
   const handler = running?.server?.blocks.datanodeHandler;
   if (handler === undefined) return;
   const heartbeat = handler.heartbeat.bind(handler);

@@ -399,8 +399,12 @@ export class BlockChecker {
     if (content === undefined) return;
     this.completedCount++;
     const before = this.contents.get(id) ?? '';
-    const goesOn = content.startsWith(before) && (sent === undefined || sent.slice(0, lengthBytes) === content);
-    assertInvariant(goesOn, 'bytes', () => `${blockText(block)} is "${content}", was "${before}", "${sent}" was sent`);
+    const isContinuation = content.startsWith(before) && (sent === undefined || sent.slice(0, lengthBytes) === content);
+    assertInvariant(
+      isContinuation,
+      'bytes',
+      () => `${blockText(block)} is "${content}", was "${before}", "${sent}" was sent`,
+    );
     this.contents.set(id, content);
   }
 

@@ -18,7 +18,7 @@ export class BlockGroupChecker {
   decodedCount = 0;
   private readonly world: SimWorld;
   /** Internal blocks whose last copy may be deleted: one copy was reported as damaged, or was lost with a disk. */
-  private readonly excused = new Set<number>();
+  private readonly deletable = new Set<number>();
 
   constructor(world: SimWorld) {
     this.world = world;
@@ -34,7 +34,7 @@ export class BlockGroupChecker {
   }
 
   excuse(id: number): void {
-    this.excused.add(id);
+    this.deletable.add(id);
   }
 
   /** Every complete group can be decoded, and each of its internal blocks has the right bytes. */
@@ -49,7 +49,7 @@ export class BlockGroupChecker {
   deleting(node: SimDatanode, id: number): void {
     const group = this.groupOf(id);
     const blockIndex = group?.state === 'complete' ? internalBlockIn(group, id) : undefined;
-    if (blockIndex === undefined || !isRightAt(group!, blockIndex, node) || this.excused.has(id)) return;
+    if (blockIndex === undefined || !isRightAt(group!, blockIndex, node) || this.deletable.has(id)) return;
     assertInvariant(
       this.world.datanodes.some((other) => other !== node && isRightAt(group!, blockIndex, other)),
       'last replica',
@@ -83,7 +83,7 @@ export class BlockGroupChecker {
   /** A leader reports `node` as decommissioned, so each of its internal blocks of `group` must be on one of `others`. */
   checkSpared(group: ModelBlock, node: SimDatanode, others: readonly SimDatanode[]): void {
     const left = validInternalBlocks(group, others).map(({ id }) => id);
-    const lost = validInternalBlocks(group, [node]).find(({ id }) => !left.includes(id) && !this.excused.has(id));
+    const lost = validInternalBlocks(group, [node]).find(({ id }) => !left.includes(id) && !this.deletable.has(id));
     assertInvariant(
       !lost,
       'decommission',

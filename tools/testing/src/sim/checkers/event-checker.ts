@@ -43,13 +43,13 @@ export class NamespaceEventChecker {
 }
 
 /** The first difference below `path`. */
-function difference(path: string, told: EventSourcedInode, model: ModelInode): string | undefined {
-  if (told.isUnknown) return undefined;
+function difference(path: string, fromEvents: EventSourcedInode, model: ModelInode): string | undefined {
+  if (fromEvents.isUnknown) return undefined;
   const expected = path === '' ? '' : modelText(model);
-  const found = path === '' ? '' : toldText(told, model.holder !== undefined);
+  const found = path === '' ? '' : formatEventInode(fromEvents, model.holder !== undefined);
   if (found !== expected) return `${path}: ${found}, not ${expected}`;
   const [here, there] = [
-    told.children ?? new Map<string, EventSourcedInode>(),
+    fromEvents.children ?? new Map<string, EventSourcedInode>(),
     model.children ?? new Map<string, ModelInode>(),
   ];
   for (const name of here.keys()) if (!there.has(name)) return `${path}/${name} does not exist`;
@@ -62,7 +62,7 @@ function difference(path: string, told: EventSourcedInode, model: ModelInode): s
 }
 
 /** No events tell how much of an open file was written. */
-function toldText(
+function formatEventInode(
   { children, target, owner, group, mode, replication, length, modified }: EventSourcedInode,
   open: boolean,
 ): string {
@@ -85,5 +85,5 @@ function modelText(node: ModelInode): string {
     modified: mtimeMs,
     hasAcl: false,
   };
-  return toldText({ ...shown, children: children && new Map() }, holder !== undefined);
+  return formatEventInode({ ...shown, children: children && new Map() }, holder !== undefined);
 }

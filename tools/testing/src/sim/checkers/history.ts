@@ -162,12 +162,12 @@ export class AppliedLogHistory {
       'state machine safety',
       () => `${member} applies another entry ${index} (term ${term}, ${known.term})`,
     );
-    const told = this.answers[index - this.baseIndex - 1]!;
+    const actual = this.answers[index - this.baseIndex - 1]!;
     const response = known.kind === 0 ? '' : formatOutcomeWithReason(known.kind, result);
     assertInvariant(
-      told === response,
+      actual === response,
       'replicas',
-      () => `${member} answers entry ${index} with ${response}, another with ${told}`,
+      () => `${member} answers entry ${index} with ${response}, another with ${actual}`,
     );
     if (rowsHash === undefined) return;
     const rows = this.rows[index - this.baseIndex];

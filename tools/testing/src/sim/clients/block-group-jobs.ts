@@ -94,21 +94,21 @@ class GroupWriter {
   /** Sends the cells that make the group `length` bytes long. An internal block is only created with its first cell. */
   *stripe(length: number): SimClientJob<boolean> {
     const { stamp, length: before } = this.block;
-    const isWell = yield* this.atInternalBlocks(length, ({ work }, id, lengthBytes, index) => {
+    const succeeded = yield* this.atInternalBlocks(length, ({ work }, id, lengthBytes, index) => {
       const offset = internalBlockBytes(SIM_EC_POLICY, before, index);
       if (offset === 0 && !work.create({ id, stamp })) return false;
       return work.packet({ id, stamp }, offset, expectedInternalBlockContent(id, lengthBytes).slice(offset));
     });
     this.block = { ...this.block, length };
-    return isWell || (yield* this.renew('recover'));
+    return succeeded || (yield* this.renew('recover'));
   }
 
   *finish(): SimClientJob<boolean> {
     const { stamp, length } = this.block;
-    const isWell = yield* this.atInternalBlocks(length, ({ work }, id, lengthBytes) =>
+    const succeeded = yield* this.atInternalBlocks(length, ({ work }, id, lengthBytes) =>
       work.finish({ id, stamp }, lengthBytes),
     );
-    return isWell || (yield* this.renew('close'));
+    return succeeded || (yield* this.renew('close'));
   }
 
   /** Gives the internal blocks that are left a new stamp, so that the failed ones are recognized. */
@@ -121,10 +121,10 @@ class GroupWriter {
       });
       if (isFailure(stamped)) return false;
       const stamp = stamped.block.b.generationStamp;
-      const isWell = yield* this.atInternalBlocks(block.length, ({ work }, id, lengthBytes) =>
+      const succeeded = yield* this.atInternalBlocks(block.length, ({ work }, id, lengthBytes) =>
         work[how]({ id, stamp: block.stamp }, stamp, lengthBytes),
       );
-      if (!isWell) continue;
+      if (!succeeded) continue;
       this.block = { ...block, stamp };
       const nodes = Array.from(
         { length: requiredDatanodeCount(SIM_EC_POLICY) },

@@ -80,7 +80,9 @@ export class SimClient {
   private collided = 0;
   private server = 0;
   /** A first attempt that is held up, and the number of the call before which it arrives. */
-  private heldUp: { readonly asked: SimClientCall; readonly server: number; readonly untilCall: number } | undefined;
+  private heldUp:
+    | { readonly clientCall: SimClientCall; readonly server: number; readonly untilCall: number }
+    | undefined;
   /** The newest index whose effect the client has seen, and the newest state id that it was told. */
   private session = 0;
   private stateId = 0;
@@ -129,7 +131,7 @@ export class SimClient {
     const { history } = this.world;
     const wasRepeated = isMutatingMethod(method) && this.sent > 1;
     if (wasRepeated) history.repeatsOver(this.number, open.serial, text);
-    this.goOn(first === undefined ? reply.response : first.response);
+    this.resume(first === undefined ? reply.response : first.response);
   }
 
   /** Sends a call again that was answered. */
@@ -193,45 +195,45 @@ export class SimClient {
       if (world.isEnding) return;
       if (random.below(4) === 0) this.moveOn();
       const hot = SIM_WORKLOAD_PATHS[Math.floor(world.scheduler.nowMs / HOT_MS) % SIM_WORKLOAD_PATHS.length]!;
-      const wish = drawClientOperation(random, this.holder, hot, world.files, world.bounds);
-      this.job = this.jobFor(wish);
-      this.goOn(undefined);
+      const operation = drawClientOperation(random, this.holder, hot, world.files, world.bounds);
+      this.job = this.jobFor(operation);
+      this.resume(undefined);
     });
   }
 
-  protected jobFor(wish: SimClientOperation): SimClientJob {
-    switch (wish.type) {
+  protected jobFor(operation: SimClientOperation): SimClientJob {
+    switch (operation.type) {
       case 'write': {
         const overwrites = this.random.below(OVERWRITE_ONE_IN) === 0;
-        return writeFileJob(this, wish.path, drawReplication(this.random, this.world.bounds), overwrites);
+        return writeFileJob(this, operation.path, drawReplication(this.random, this.world.bounds), overwrites);
       }
       case 'publish':
-        return publishFileJob(this, wish.path, drawReplication(this.random, this.world.bounds));
+        return publishFileJob(this, operation.path, drawReplication(this.random, this.world.bounds));
       case 'join':
-        return writeAndConcatFilesJob(this, wish.path, drawReplication(this.random, this.world.bounds));
+        return writeAndConcatFilesJob(this, operation.path, drawReplication(this.random, this.world.bounds));
       case 'append':
-        return appendFileJob(this, wish.path);
+        return appendFileJob(this, operation.path);
       case 'truncate':
-        return truncateFileJob(this, wish.path);
+        return truncateFileJob(this, operation.path);
       case 'read':
-        return readFileJob(this, wish.path);
+        return readFileJob(this, operation.path);
       case 'look back':
-        return readFileInSnapshotJob(this, wish.path);
+        return readFileInSnapshotJob(this, operation.path);
       case 'call':
-        return asking({ type: 'ask', ...wish.call });
+        return singleStepJob({ type: 'ask', ...operation.call });
       case 'status':
-        return asking({ type: 'status', path: wish.path, coordinated: wish.coordinated });
+        return singleStepJob({ type: 'status', path: operation.path, coordinated: operation.coordinated });
       case 'token':
         return exerciseTokenLifecycle();
       case 's3Key':
         return exerciseS3KeyLifecycle();
       case 'sync':
-        return asking({ type: 'ask', method: 'msync', request: {} });
+        return singleStepJob({ type: 'ask', method: 'msync', request: {} });
     }
   }
 
   /** Continues the job with the result of its last step. */
-  private goOn(result: unknown): void {
+  private resume(result: unknown): void {
     const { done, value: step } = this.job!.next(result);
     if (done === true) {
       this.job = undefined;
@@ -240,12 +242,12 @@ export class SimClient {
   }
 
   private take(step: ClientJobStep): void {
-    if (step.type === 'ask') this.ask(userOfSimClient(this.number), step.method, step.request, false, undefined);
+    if (step.type === 'ask') this.call(userOfSimClient(this.number), step.method, step.request, false, undefined);
     else if (step.type === 'status')
-      this.ask(SIM_SUPERUSER, 'getFileInfo', { src: step.path }, step.coordinated, step.path);
-    else if (step.type === 'pause') this.world.scheduler.after(step.ms, () => this.goOn(undefined));
+      this.call(SIM_SUPERUSER, 'getFileInfo', { src: step.path }, step.coordinated, step.path);
+    else if (step.type === 'pause') this.world.scheduler.after(step.ms, () => this.resume(undefined));
     else if (step.type === 'login') this.logIn(step.identifier);
-    else this.askDatanodes(step.nodes, step.work);
+    else this.callDatanodes(step.nodes, step.work);
   }
 
   private logIn(identifier: Uint8Array): void {
@@ -255,13 +257,13 @@ export class SimClient {
       const { running } = member;
       running?.process.receive(this.endpoint, () => running.server?.services.tokens.verify(identifier, back));
     };
-    simulateRpcCall(this.world, this, member.endpoint, LOGIN_TIMEOUT_MS, verify, (result) => this.goOn(result));
+    simulateRpcCall(this.world, this, member.endpoint, LOGIN_TIMEOUT_MS, verify, (result) => this.resume(result));
   }
 
-  private askDatanodes(nodes: readonly SimDatanode[], work: (node: SimDatanode) => unknown): void {
+  private callDatanodes(nodes: readonly SimDatanode[], work: (node: SimDatanode) => unknown): void {
     const results: unknown[] = nodes.map(() => undefined);
     let left = nodes.length;
-    if (left === 0) this.world.scheduler.after(0, () => this.goOn(results));
+    if (left === 0) this.world.scheduler.after(0, () => this.resume(results));
     for (const [i, node] of nodes.entries()) {
       simulateRpcCall<unknown>(
         this.world,
@@ -271,13 +273,13 @@ export class SimClient {
         (back) => node.serve(this.endpoint, work, back),
         (result) => {
           results[i] = result;
-          if (--left === 0) this.goOn(results);
+          if (--left === 0) this.resume(results);
         },
       );
     }
   }
 
-  private ask(
+  private call(
     user: string,
     method: ClientMethod,
     request: unknown,
@@ -323,22 +325,31 @@ export class SimClient {
     const retryCount = this.sent++;
     const { method, request, user, serial, coordinated } = open;
     const stateId = coordinated ? this.stateId : NO_STATE_ID;
-    const asked: SimClientCall = { client: this.number, user, attempt, retryCount, serial, method, request, stateId };
+    const clientCall: SimClientCall = {
+      client: this.number,
+      user,
+      attempt,
+      retryCount,
+      serial,
+      method,
+      request,
+      stateId,
+    };
     const { heldUp, server, calls, random } = this;
     if (heldUp !== undefined && heldUp.untilCall <= calls) {
       this.heldUp = undefined;
-      this.world.ask(this.number, heldUp.server, heldUp.asked);
+      this.world.ask(this.number, heldUp.server, heldUp.clientCall);
     } else if (
       heldUp === undefined &&
       retryCount === 0 &&
       isMutatingMethod(method) &&
       random.below(HELD_UP_ONE_IN) === 0
     ) {
-      this.heldUp = { asked, server, untilCall: calls + 1 + random.below(LATE_CALLS) };
+      this.heldUp = { clientCall, server, untilCall: calls + 1 + random.below(LATE_CALLS) };
       this.retryAfter(0);
       return;
     }
-    this.world.ask(this.number, server, asked);
+    this.world.ask(this.number, server, clientCall);
     this.timeout = this.world.scheduler.after(TIMEOUTS_MS[this.number % TIMEOUTS_MS.length]!, () => this.retryAfter(0));
   }
 
@@ -355,6 +366,6 @@ export class SimClient {
   }
 }
 
-function* asking(step: ClientJobStep): SimClientJob {
+function* singleStepJob(step: ClientJobStep): SimClientJob {
   yield step;
 }

@@ -295,9 +295,11 @@ function* send(worker: ClientJobContext, pipeline: Pipeline, before: string): Si
     pipeline.nodes = pipeline.nodes.filter((_node, i) => acks[i] === true);
     if (pipeline.nodes.length > 0 && random.below(4) > 0) yield* replaceDatanode(worker, pipeline);
     const acked = text.length;
-    const goesOn = yield* renew(worker, pipeline, ({ work }, newStamp) => work.recover({ id, stamp }, newStamp, acked));
+    const isRecovered = yield* renew(worker, pipeline, ({ work }, newStamp) =>
+      work.recover({ id, stamp }, newStamp, acked),
+    );
     world.blockChecker.acknowledged.check();
-    if (!goesOn) return undefined;
+    if (!isRecovered) return undefined;
   }
   return yield* finish(worker, pipeline, text, (stamp) =>
     world.blockChecker.willComplete(pipeline.block.id, stamp, text),

@@ -67,7 +67,7 @@ export class Nemesis {
       { name: 'split', weight: 5, strike: () => this.split() },
       { name: 'flapping link', weight: 5, strike: () => this.flap(this.pick(), this.pick()) },
       { name: 'leader taken for dead', weight: 8, strike: () => world.missed(world.leader() ?? this.pick()) },
-      { name: 'bad weather', weight: 10, strike: () => this.badWeather() },
+      { name: 'bad weather', weight: 10, strike: () => this.degradeNetwork() },
       { name: 'disk stall', weight: 6, strike: () => this.stall(this.pick()) },
       { name: 'disk hangs', weight: 2, strike: () => this.hang(this.pick()) },
       { name: 'disk full', weight: 5, strike: () => this.fill(this.pick()) },
@@ -108,7 +108,7 @@ export class Nemesis {
         weight: fault.weight * (focus.includes(fault.name) ? FOCUS : 1),
       }));
     this.weights = this.faults.reduce((sum, { weight }) => sum + weight, 0);
-    world.onMessage = (member, message) => this.overhear(member, message);
+    world.onMessage = (member, message) => this.observeMessage(member, message);
     this.next();
   }
 
@@ -166,7 +166,7 @@ export class Nemesis {
   }
 
   /** A crash right after a promise (a vote or an acknowledgement) is the most likely to show an error. */
-  private overhear(member: SimMember, message: RaftMessage): void {
+  private observeMessage(member: SimMember, message: RaftMessage): void {
     const promises = message.type === 'requestVoteReply' ? 8 : message.type === 'appendEntriesReply' ? 600 : 0;
     if (promises === 0 || this.random.below(promises) > 0) return;
     this.world.scheduler.after(this.random.below(4), () => this.crash(member, 300));
@@ -381,7 +381,7 @@ export class Nemesis {
     this.world.scheduler.after(500 + this.random.below(8000), () => this.world.network.heal());
   }
 
-  private badWeather(): void {
+  private degradeNetwork(): void {
     const { network, scheduler } = this.world;
     const { random } = this;
     network.linkFaults = {

@@ -106,10 +106,10 @@ export class SimOperator {
     const { durable } = replicator.retention.durableIndexReport;
     const all = [...voters, ...learners];
     const mayVote = (id: PeerId): boolean => voters.includes(id) || replicator.progressOf(id)!.match > durable;
-    const dealt = all.filter((id) => id === leader.id || (mayVote(id) && world.random.below(2) === 0));
+    const newVoters = all.filter((id) => id === leader.id || (mayVote(id) && world.random.below(2) === 0));
     if (world.members.some(({ id }) => !all.includes(id))) return;
-    const rest = all.filter((id) => !dealt.includes(id));
-    process.run(() => replicator.changeMembership({ voters: dealt, learners: rest, context }, NOBODY_WAITS));
+    const rest = all.filter((id) => !newVoters.includes(id));
+    process.run(() => replicator.changeMembership({ voters: newVoters, learners: rest, context }, NOBODY_WAITS));
   }
 
   /** Removes the member from the group, even if other members are down. It comes back as a new member. */

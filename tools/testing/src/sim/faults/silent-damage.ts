@@ -106,7 +106,7 @@ function loseWrites(member: SimMember, damage: (disk: SimulatedDisk, path: strin
 
 /** Flips a bit in the value of any row, or of many rows, so that a call meets the damage before the scrub does. */
 export function flipBitInStoreRows(member: SimMember, random: Random): void {
-  spoil(member, ({ store }) => {
+  corrupt(member, ({ store }) => {
     const rows: [Uint8Array, Uint8Array][] = [];
     store.range(STORE_DIGEST_KEY, DIGEST_RANGE_END_KEY, (key, value) => rows.push([key, value]) > 0);
     for (let count = random.below(2) === 0 ? 1 : rows.length / 8; count > 0; count--) {
@@ -120,20 +120,20 @@ export function flipBitInStoreRows(member: SimMember, random: Random): void {
 
 /** Adds an intact row that the digest does not cover, as if the disk had lost its deletion. */
 export function resurrectDeletedRow(member: SimMember): void {
-  spoil(member, ({ store }) =>
+  corrupt(member, ({ store }) =>
     store.write((writer) => writer.put(UNUSED_ROW_KEY, appendRowChecksum(UNUSED_ROW_KEY, UNUSED_ROW_KEY))),
   );
 }
 
 /** Writes a row that no entry has asked for, as a nondeterministic bug would. */
 export function injectStateDivergence(member: SimMember): void {
-  spoil(member, ({ verified, replicator }) => {
+  corrupt(member, ({ verified, replicator }) => {
     verified!.write((writer) => writer.put(UNUSED_ROW_KEY, UNUSED_ROW_KEY));
     replicator.loop.listener!.onApplied();
   });
 }
 
-function spoil({ running, world }: SimMember, change: (running: VolatileMemberState) => void): void {
+function corrupt({ running, world }: SimMember, change: (running: VolatileMemberState) => void): void {
   // The checks of a federation read the stores of its members.
   if (running?.verified === undefined || running.machine.appliedIndex === 0 || world.place !== undefined) return;
   world.hasSpoiledStore = true;

@@ -70,11 +70,11 @@ export class SimRollingUpgrade {
 
   private step(): void {
     const { members, gone, isEnding } = this.world;
-    const goesBack = !isEnding && this.random.below(BACK_ONE_IN) === 0;
-    const chosen = members.filter((member) => !gone.has(member) && this.old.has(member) !== goesBack);
+    const isRollback = !isEnding && this.random.below(BACK_ONE_IN) === 0;
+    const chosen = members.filter((member) => !gone.has(member) && this.old.has(member) !== isRollback);
     if (chosen.length === 0) return;
     const member = chosen[this.random.below(chosen.length)]!;
-    if (goesBack) this.old.add(member);
+    if (isRollback) this.old.add(member);
     else this.old.delete(member);
     this.world.crash(member, 20 + this.random.below(1000));
   }

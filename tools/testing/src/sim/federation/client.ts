@@ -45,17 +45,18 @@ export class SimFederatedClient extends SimClient {
     this.ledger = ledger;
   }
 
-  protected override jobFor(wish: SimClientOperation): SimClientJob {
+  protected override jobFor(operation: SimClientOperation): SimClientJob {
     const { ledger, random } = this;
     if (random.below(CLEARS_ONE_IN) === 0) return this.clear();
     if (this.world.bounds.snapshots && random.below(SNAPSHOTS_ONE_IN) === 0) return this.snapshot();
-    if (wish.type === 'token' || wish.type === 's3Key') return this.fill();
-    if (wish.type === 'look back') return readAndCheckSnapshotFile(this, ledger, wish.path);
-    if (wish.type === 'status' && SNAPSHOT_PATHS.includes(wish.path)) return readAndCheckStatus(ledger, wish.path);
-    if (wish.type !== 'status') return super.jobFor(wish);
+    if (operation.type === 'token' || operation.type === 's3Key') return this.fill();
+    if (operation.type === 'look back') return readAndCheckSnapshotFile(this, ledger, operation.path);
+    if (operation.type === 'status' && SNAPSHOT_PATHS.includes(operation.path))
+      return readAndCheckStatus(ledger, operation.path);
+    if (operation.type !== 'status') return super.jobFor(operation);
     const path = pick(random, SIM_MOUNT_POINTS);
     return pick(random, [
-      () => readAndCheckStatus(ledger, wish.path),
+      () => readAndCheckStatus(ledger, operation.path),
       () => readAndCheckStatus(ledger, path),
       () => readAndCheckListing(ledger, path),
       () => readAndCheckSummary(ledger, path),

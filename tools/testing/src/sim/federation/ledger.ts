@@ -88,9 +88,11 @@ export class FederationChangeLedger {
     })(shadow === this.root ? this.origin : undefined, this.modelFor(shadow));
   }
 
-  /** The results of `look` for the model as each group has it. */
-  views<T>(look: () => T): T[] {
-    return this.copies.isEmpty ? [look()] : this.added.map((group) => this.copies.at(group.attributesVersion, look));
+  /** The results of `inspect` for the model as each group has it. */
+  views<T>(inspect: () => T): T[] {
+    return this.copies.isEmpty
+      ? [inspect()]
+      : this.added.map((group) => this.copies.at(group.attributesVersion, inspect));
   }
 
   /** True when a participant has given this answer for a rename or a delete of `path` after the index `since`. */
@@ -152,9 +154,9 @@ export class FederationChangeLedger {
     Object.assign(model.counters, { lastInodeId, lastBlockId, lastStamp, after, timeMs: machine.state.timeMs });
     const shared = isChangedAttribute && path !== undefined ? model.find(splitPathComponents(path)) : undefined;
     const before = shared === undefined ? sharedEcPolicies(model) : sharedDirectoryAttributes(shared);
-    const told = formatCommandOutcome(kind, result);
-    const predicted = copies.at(attributesVersion, () => model.apply(change.command, told));
-    assertInvariant(predicted === told, 'model', () => describe(group, change.command, result, predicted));
+    const actual = formatCommandOutcome(kind, result);
+    const predicted = copies.at(attributesVersion, () => model.apply(change.command, actual));
+    assertInvariant(predicted === actual, 'model', () => describe(group, change.command, result, predicted));
     if (isChangedAttribute) copies.changed(group.attributesVersion, before);
   }
 

@@ -35,10 +35,10 @@ export function createSimFederationLinks(
       const codecs = federationProtocol.methods[method] as { request: Codec<unknown>; response: Codec<unknown> };
       const sent = encodeToBytes(codecs.request, request);
       const late = process.setTimer(TIMEOUT_MS, () => end(failure('SocketTimeoutException', `${rpc} does not answer`)));
-      let waits = true;
+      let isPending = true;
       const end = (response: Uint8Array | Failure): void => {
-        if (!waits) return;
-        waits = false;
+        if (!isPending) return;
+        isPending = false;
         late.cancel();
         done((response instanceof Failure ? response : decoded(codecs.response, response)) as never);
       };

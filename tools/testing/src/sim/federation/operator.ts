@@ -49,7 +49,7 @@ export class SimFederationOperator {
     const { nameservices, moves } = coordinator.federation.table;
     const contact = groups[nameservices.length]?.leader()?.running?.server?.services.federation.participant.members[0];
     const pending = moves.filter(({ state }) => state === MoveState.PENDING);
-    const asked = { path: pick(random, SIM_MOUNT_POINTS), user: SIM_SUPERUSER };
+    const request = { path: pick(random, SIM_MOUNT_POINTS), user: SIM_SUPERUSER };
     const draw = random.below(10);
     if (contact !== undefined && (nameservices.length === 1 || random.below(ADDS_ONE_IN) === 0))
       yield* coordinator.add(contact, SIM_SUPERUSER);
@@ -58,7 +58,7 @@ export class SimFederationOperator {
     else if (pending.length > 0 && draw < 2) yield* coordinator.cancel(pick(random, pending).id);
     else if (pending.length >= MAX_PENDING) return;
     else if (draw < 6)
-      yield* coordinator.move({ ...asked, kind: MoveKind.MOVE, nameservice: pick(random, nameservices).name });
-    else yield* coordinator.move({ ...asked, kind: draw < 8 ? MoveKind.MERGE : MoveKind.SPREAD });
+      yield* coordinator.move({ ...request, kind: MoveKind.MOVE, nameservice: pick(random, nameservices).name });
+    else yield* coordinator.move({ ...request, kind: draw < 8 ? MoveKind.MERGE : MoveKind.SPREAD });
   }
 }

@@ -96,11 +96,11 @@ export function* readAndCheckSummary(ledger: FederationChangeLedger, path: strin
 export function watchModelPath<T>(
   ledger: FederationChangeLedger,
   path: string,
-  look: (node: ModelInode | undefined) => T,
+  inspect: (node: ModelInode | undefined) => T,
 ): () => T[] {
   const states: T[] = [];
   const reader = (): void =>
-    void states.push(...ledger.views(() => look(ledger.model.find(splitPathComponents(path)))));
+    void states.push(...ledger.views(() => inspect(ledger.model.find(splitPathComponents(path)))));
   ledger.readers.add(reader);
   reader();
   return () => {

@@ -4,7 +4,7 @@ import type { ComparableLogEntry } from '../checkers/history.js';
 import { InvariantViolation } from '../world/invariant.js';
 
 /** A shadow has no block map, so it ignores every event. */
-const NOBODY_HEARS = new Proxy({}, { get: () => () => {} }) as NamespaceBlockListener;
+const NOOP_LISTENER = new Proxy({}, { get: () => () => {} }) as NamespaceBlockListener;
 
 /**
  * One more replica of a group, for the checks. It never fails, and applies each entry as soon as any member has. So the
@@ -21,7 +21,7 @@ export class ShadowNamespaceReplica {
     this.number = number;
     this.name = `ns${number + 1}`;
     this.store = store;
-    this.machine = new StateMachine(store, NOBODY_HEARS, {
+    this.machine = new StateMachine(store, NOOP_LISTENER, {
       defectFound: (index, error) => {
         throw new InvariantViolation('exception', `entry ${index} of ${this.name}: ${error.stack}`);
       },

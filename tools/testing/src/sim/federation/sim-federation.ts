@@ -28,7 +28,7 @@ const CHECK_EVERY = 500;
 const WITHOUT_FAULTS = ['safe mode', 'other settings', 'damage replicas', 'nobody asks', 'disk hangs'];
 /** After these messages, one in so many is followed by a fault of its sender or its receiver. */
 const STEPS: readonly FederationRpcMethod[] = ['prepare', 'installTable', 'exportPage', 'importPage', 'abortImport'];
-const STRUCK_ONE_IN = 60;
+const FAULT_ONE_IN = 60;
 
 /** Several groups on one network. The datanodes and the clients of all belong to the root group's cluster. */
 export class SimFederation {
@@ -116,14 +116,14 @@ export class SimFederation {
       everyMember,
       clients,
       linksOf: (member, process) =>
-        createSimFederationLinks(member, process, (method, from, to) => this.overhear(method, from, to)),
+        createSimFederationLinks(member, process, (method, from, to) => this.observeMessage(method, from, to)),
     });
   }
 
   /** Faults in the middle of procedures: a process ends, or two groups lose each other. */
-  private overhear(method: FederationRpcMethod, from: SimMember, to: SimMember): void {
+  private observeMessage(method: FederationRpcMethod, from: SimMember, to: SimMember): void {
     const { random, scheduler, network } = this;
-    if (this.faultMs === 0 || this.root.isEnding || !STEPS.includes(method) || random.below(STRUCK_ONE_IN) > 0) return;
+    if (this.faultMs === 0 || this.root.isEnding || !STEPS.includes(method) || random.below(FAULT_ONE_IN) > 0) return;
     const victim = pick(random, [from, to, to, undefined]);
     scheduler.after(random.below(20), () => {
       const outageMs = 20 + random.below(4000);
@@ -171,9 +171,9 @@ export class SimFederation {
       const pool = this.groups[number]!.leader()?.running?.server?.blocks.pool;
       for (const { replicas, owners, id: datanode } of this.root.datanodes) {
         for (const id of replicas.keys() as Iterable<BlockId>) {
-          const believed = owners.of(id);
-          if (pool?.has(id) && believed !== number && (isStrict || believed !== undefined))
-            return `${datanode.datanodeUuid} reports ${id} of ${name} to ${believed ?? 'all'}`;
+          const assumedOwner = owners.of(id);
+          if (pool?.has(id) && assumedOwner !== number && (isStrict || assumedOwner !== undefined))
+            return `${datanode.datanodeUuid} reports ${id} of ${name} to ${assumedOwner ?? 'all'}`;
         }
       }
     }

@@ -92,10 +92,10 @@ export class FederatedTreeScanner {
     const { network, everyMember } = this.world;
     const { process } = from.running!;
     const to = everyMember.find(({ member }) => member.rpc === rpc)!;
-    let waits = true;
+    let isPending = true;
     const end = (part: string[] | Failure): void => {
-      if (!waits) return;
-      waits = false;
+      if (!isPending) return;
+      isPending = false;
       late.cancel();
       done(part);
     };

@@ -211,23 +211,23 @@ export class SimMemberMachine implements SimMember {
   }
 
   /** Asks all others to be admitted, because only the leader can do it. Repeats this until it succeeds. */
-  private askToJoin(process: SimProcess): void {
+  private requestJoin(process: SimProcess): void {
     const { running, member, world } = this;
     if (running === undefined || running.replicator.membership !== undefined) return;
     for (const to of world.members) {
       if (to === this) continue;
-      const hear = (result: NewMemberBootstrap | Failure): void =>
+      const onResponse = (result: NewMemberBootstrap | Failure): void =>
         process.receive(to.endpoint, () => this.taken(process, result));
       world.query(
         this,
         to,
-        (asked, back) =>
-          asked.replicator.progressOf(to.id) &&
-          asked.membershipManager.join(member, world.upgrade.releaseOf(this).newestVersion, back),
-        hear,
+        (target, back) =>
+          target.replicator.progressOf(to.id) &&
+          target.membershipManager.join(member, world.upgrade.releaseOf(this).newestVersion, back),
+        onResponse,
       );
     }
-    process.setTimer(JOIN_MS, () => this.askToJoin(process));
+    process.setTimer(JOIN_MS, () => this.requestJoin(process));
   }
 
   /** The member starts from the installed state of another member. Its journal begins after that state. */
@@ -239,13 +239,13 @@ export class SimMemberMachine implements SimMember {
       random: this.random.fork('behind'),
       ...SIM_JOURNAL_LIMITS,
     };
-    recoverInstalledSnapshot(installed.mark, options, (goesOn) => {
-      if (goesOn instanceof Error) {
-        this.fatal(goesOn);
+    recoverInstalledSnapshot(installed.mark, options, (canContinue) => {
+      if (canContinue instanceof Error) {
+        this.fatal(canContinue);
         return;
       }
-      if (!goesOn) removeInstalledSnapshotRecord(disk, SIM_NAME_DIRECTORY);
-      this.begin(process, disk, goesOn ? installed : undefined);
+      if (!canContinue) removeInstalledSnapshotRecord(disk, SIM_NAME_DIRECTORY);
+      this.begin(process, disk, canContinue ? installed : undefined);
     });
   }
 
@@ -346,7 +346,7 @@ export class SimMemberMachine implements SimMember {
     this.savedMap.load(this.running, blocks);
     integrity.start();
     server?.services.start();
-    if (replicator.mustJoin) this.askToJoin(process);
+    if (replicator.mustJoin) this.requestJoin(process);
     else replicator.start(() => {});
     membershipManager.start();
     bugHooks.inside?.(this);

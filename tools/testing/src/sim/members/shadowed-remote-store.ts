@@ -30,14 +30,14 @@ export class RemoteStoreWithShadowCopy extends RemoteStore {
     const bounds = [Uint8Array.from(from), Uint8Array.from(to)] as const;
     const found: string[] = [];
     const expected: string[] = [];
-    let goesOn = true;
+    let shouldContinue = true;
     const record = (key: Uint8Array, value: Uint8Array): boolean => {
       found.push(`${hex(key)}=${hex(value)}`);
-      goesOn = visit(key, value);
-      return goesOn;
+      shouldContinue = visit(key, value);
+      return shouldContinue;
     };
     super.range(from, to, record, reverse);
-    const limit = goesOn ? Number.POSITIVE_INFINITY : found.length;
+    const limit = shouldContinue ? Number.POSITIVE_INFINITY : found.length;
     this.mirror.range(...bounds, (key, value) => expected.push(`${hex(key)}=${hex(value)}`) < limit, reverse);
     assertInvariant(found.join() === expected.join(), 'remote read', () => `a range has ${found}, not ${expected}`);
   }

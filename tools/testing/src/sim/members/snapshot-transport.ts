@@ -32,14 +32,14 @@ export class SimSnapshotTransport implements RaftSnapshotTransport {
   }
 
   offer(from: PeerId, index: LogIndex, done: Done<RaftSnapshotOffer>): void {
-    this.ask(from, done, ({ source }, back) => {
+    this.call(from, done, ({ source }, back) => {
       if (source === undefined) back(failure('UnsupportedOperationException', 'A journal node has no state'));
       else source.offer(index, back);
     });
   }
 
   read(from: PeerId, id: number, offset: number, done: Done<RaftSnapshotChunk>): void {
-    this.ask(from, done, ({ source }, back) => {
+    this.call(from, done, ({ source }, back) => {
       const whole = source?.read(id, offset) ?? failure('FileNotFoundException', 'This node keeps no copies');
       back(isFailure(whole) ? whole : this.pieceOf(whole));
     });
@@ -47,18 +47,18 @@ export class SimSnapshotTransport implements RaftSnapshotTransport {
 
   /** Asks `from` where its journal begins. */
   journalStart(from: PeerId, done: Done<RaftSnapshotMeta>): void {
-    this.ask(from, done, ({ replicator }, back) =>
+    this.call(from, done, ({ replicator }, back) =>
       back(replicator.retention.journalStart ?? failure('RetriableException', 'This node has no group yet')),
     );
   }
 
   close(): void {}
 
-  private ask<T>(from: PeerId, done: Done<T>, work: (running: VolatileMemberState, back: Done<T>) => void): void {
-    let waits = true;
+  private call<T>(from: PeerId, done: Done<T>, work: (running: VolatileMemberState, back: Done<T>) => void): void {
+    let isPending = true;
     const end = (result: T | Failure): void => {
-      if (!waits) return;
-      waits = false;
+      if (!isPending) return;
+      isPending = false;
       late.cancel();
       done(result);
     };

@@ -34,7 +34,7 @@ interface Rules {
   readonly isHeldBack: (file: ModelInode) => boolean;
   readonly protection: ModelProtectedDirectories;
   /** The outcome at the namenode. The model does not know who owns the target. */
-  readonly told: string;
+  readonly actual: string;
 }
 
 /** The outcome when the file is complete, and the target is in another nameservice. Like a refusal, it is not cached. */
@@ -59,7 +59,7 @@ export function publishModelFile(
     if (step(CommandKind.SET_XATTR, { path, name, flags: CREATE_OR_REPLACE, limit: m.maxXAttrs }) !== 'true')
       return REFUSED_OUTCOME;
   }
-  if (rules.told === CROSS_NAMESERVICE_OUTCOME) return CROSS_NAMESERVICE_OUTCOME;
+  if (rules.actual === CROSS_NAMESERVICE_OUTCOME) return CROSS_NAMESERVICE_OUTCOME;
   if (mode === Mode.REPLACE_CONTENT)
     return replaceContent(model, caller, source, resolveModelPath(model.root, target), rules);
   return step(CommandKind.RENAME2, { source: path, destination: target, overwrite: mode === Mode.REPLACE_FILE });

@@ -76,9 +76,9 @@ export class ModelFileSystem {
 
   /**
    * Carries out a command. Returns the outcome, in the same form as `formatCommandOutcome` returns that of the namenode, which is
-   * `told`. It only matters where both outcomes are right.
+   * `actual`. It only matters where both outcomes are right.
    */
-  apply({ kind, header, message }: DecodedCommand, told: string): string {
+  apply({ kind, header, message }: DecodedCommand, actual: string): string {
     const { policies } = this;
     const caller = { user: header.user ?? '', groups: header.groups, superuser: header.superuser === true, policies };
     switch (kind) {
@@ -112,7 +112,7 @@ export class ModelFileSystem {
         return (
           this.tokens.change(kind, caller.user, message) ??
           this.caching.change(kind, caller, message) ??
-          this.change(kind, caller, message, told)
+          this.change(kind, caller, message, actual)
         );
     }
   }
@@ -127,15 +127,20 @@ export class ModelFileSystem {
     return snapshot && findBelow(snapshot.top, names.slice(dot + 2));
   }
 
-  private change(kind: CommandKind, caller: ModelCaller, message: unknown, told: string): string {
+  private change(kind: CommandKind, caller: ModelCaller, message: unknown, actual: string): string {
     const { root, protection } = this;
     const { timeMs } = this.counters;
     const isHeldBack = (file: ModelInode): boolean =>
-      this.snapshots.hasFile(file) || (told === REFUSED_OUTCOME && this.snapshots.hadFile(file));
+      this.snapshots.hasFile(file) || (actual === REFUSED_OUTCOME && this.snapshots.hadFile(file));
     switch (kind) {
       case CommandKind.PUBLISH: {
-        const step = (other: CommandKind, m: unknown): string => this.change(other, caller, m, told);
-        return publishModelFile(this, caller, message as Message<typeof kind>, { step, isHeldBack, protection, told });
+        const step = (other: CommandKind, m: unknown): string => this.change(other, caller, m, actual);
+        return publishModelFile(this, caller, message as Message<typeof kind>, {
+          step,
+          isHeldBack,
+          protection,
+          actual,
+        });
       }
       case CommandKind.MKDIRS:
         return this.mkdirs(caller, message as Message<typeof kind>);

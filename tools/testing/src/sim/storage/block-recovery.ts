@@ -54,7 +54,7 @@ export class SimBlockRecovery {
     const answers: (ReplicaRecoveryResponse | undefined)[] = nodes.map(() => undefined);
     const pending = new Set(nodes.keys());
     for (const [i, node] of nodes.entries()) {
-      this.ask<ReplicaRecoveryResponse>(
+      this.call<ReplicaRecoveryResponse>(
         node,
         ({ work }) => work.beginRecovery({ id: ids[i]!, stamp: b.generationStamp }, this.order.newGenStamp),
         (response) => {
@@ -101,7 +101,7 @@ export class SimBlockRecovery {
     const good: SimDatanode[] = [];
     let left = participants.length;
     for (const { node, info } of participants) {
-      this.ask<boolean>(
+      this.call<boolean>(
         node,
         ({ work }) => work.endRecovery(id, newGenStamp, info.lengthBytes, lengthBytes, newId),
         (done) => {
@@ -129,7 +129,7 @@ export class SimBlockRecovery {
     const byBlockIndex = new Array<SimDatanode | undefined>(requiredDatanodeCount(SIM_EC_POLICY)).fill(undefined);
     let left = participants.length;
     for (const { node, info } of participants) {
-      this.ask<boolean>(
+      this.call<boolean>(
         node,
         ({ work }) => work.endRecovery(info.blockId, newGenStamp, info.lengthBytes, lengthBytes, info.blockId),
         (done) => {
@@ -172,7 +172,7 @@ export class SimBlockRecovery {
     );
   }
 
-  private ask<T>(node: SimDatanode, work: (node: SimDatanode) => T, done: (result: T | undefined) => void): void {
+  private call<T>(node: SimDatanode, work: (node: SimDatanode) => T, done: (result: T | undefined) => void): void {
     const { primary } = this;
     if (node === primary) {
       done(work(node));

@@ -60,7 +60,8 @@ export class SimDecommissionList {
       const before = datanode.adminState;
       set(datanode, state);
       const isDone = state === 'DECOMMISSIONED' && before === 'DECOMMISSION_INPROGRESS';
-      if (isDone && server.isCurrent && member.running?.replicator.leading === true) this.said(server, datanode);
+      if (isDone && server.isCurrent && member.running?.replicator.leading === true)
+        this.checkCompletion(server, datanode);
     };
   }
 
@@ -105,7 +106,7 @@ export class SimDecommissionList {
     }
   }
 
-  private said(server: SimNamenodeServices, datanode: Datanode): void {
+  private checkCompletion(server: SimNamenodeServices, datanode: Datanode): void {
     const { world } = this;
     const node = world.datanodes.find(({ id }) => id.datanodeUuid === datanode.uuid);
     if (node === undefined) return;

@@ -78,14 +78,14 @@ export class SimDatanodeToNamenodeLink {
   private leaseId = 0n;
   private rangeBits: number | undefined;
   /** The ids in the last cache report, as text; undefined if it is not known whether it has arrived. */
-  private toldCache: string | undefined = '';
+  private reportedCache: string | undefined = '';
   private timer: Timer | undefined;
   /**
    * The server with which the datanode is registered, and the finalized replicas that were reported to it: stamps by
    * block.
    */
-  private hearer: SimNamenodeServices | undefined;
-  private readonly told = new Map<number, number>();
+  private registeredServer: SimNamenodeServices | undefined;
+  private readonly reportedStamps = new Map<number, number>();
 
   constructor(world: SimWorld, datanode: SimDatanode, process: SimProcess, member: SimMember, random: Random) {
     this.world = world;
@@ -99,7 +99,7 @@ export class SimDatanodeToNamenodeLink {
 
   /** A replica has changed. */
   note(info: ReceivedDeletedBlockInfoProto): void {
-    this.told.delete(info.block.blockId);
+    this.reportedStamps.delete(info.block.blockId);
     if (!this.scope.has(info.block.blockId as BlockId)) return;
     this.reports.add(this.datanode.volume, info);
     this.next();
@@ -107,11 +107,11 @@ export class SimDatanodeToNamenodeLink {
 
   /** Returns true when this finalized replica was reported to the namenode’s running program. */
   hasReported(server: SimNamenodeServices, id: number, stamp: number): boolean {
-    return this.isRegisteredWith(server) && this.told.get(id) === stamp;
+    return this.isRegisteredWith(server) && this.reportedStamps.get(id) === stamp;
   }
 
   isRegisteredWith(server: SimNamenodeServices): boolean {
-    return this.registered && this.hearer === server;
+    return this.registered && this.registeredServer === server;
   }
 
   /** The namenode has become the leader, so it gets a full report soon. */
@@ -152,7 +152,7 @@ export class SimDatanodeToNamenodeLink {
     if (!this.registered) this.introduce();
     else if (nowMs >= this.heartbeatDueMs) this.heartbeat(nowMs);
     else if (!this.reports.isEmpty || this.recheck?.awaited.size === 0) this.incremental();
-    else if (this.toldCache !== this.datanode.cache.blocks.join()) this.reportCache();
+    else if (this.reportedCache !== this.datanode.cache.blocks.join()) this.reportCache();
     else if (this.leaseId !== 0n && nowMs >= this.fullReportDueMs) this.full(nowMs);
     else this.sleep(this.heartbeatDueMs - nowMs);
   }
@@ -192,12 +192,12 @@ export class SimDatanodeToNamenodeLink {
   private introduce(): void {
     this.scope.reset();
     this.recheck = undefined;
-    this.ask<NamespaceInfoProto>(
+    this.call<NamespaceInfoProto>(
       (server, back) => back(server.services.datanodes.versionRequest()),
       (info) => {
         const registration = this.datanode.registrationFor(info);
         this.rangeBits = info.rfsBucketRangeBits;
-        this.ask<SimNamenodeServices>(
+        this.call<SimNamenodeServices>(
           (server, back, origin) => {
             const service = server.services.datanodes;
             const register = () => service.register(registration, origin.clientAddress);
@@ -205,9 +205,9 @@ export class SimDatanodeToNamenodeLink {
             back(isFailure(accepted) ? accepted : server);
           },
           (server) => {
-            this.hearer = server;
-            this.told.clear();
-            this.toldCache = '';
+            this.registeredServer = server;
+            this.reportedStamps.clear();
+            this.reportedCache = '';
             this.registration = registration;
             this.registered = true;
             this.leaseId = 0n;
@@ -226,7 +226,7 @@ export class SimDatanodeToNamenodeLink {
       this.registration!,
       this.leaseId === 0n && nowMs >= this.fullReportDueMs,
     );
-    this.ask<{ response: HeartbeatResponseProto; term: number }>(
+    this.call<{ response: HeartbeatResponseProto; term: number }>(
       (server, back) => {
         this.datanode.pulls.scan(server);
         const response = server.services.datanodes.heartbeat(request, this.datanode.ip);
@@ -244,7 +244,7 @@ export class SimDatanodeToNamenodeLink {
         }
         if (response.haStatus.state === HaState.ACTIVE)
           this.datanode.silent = response.rfsSilent.map(({ datanodeUuid }) => datanodeUuid);
-        this.obey(response.cmds, term);
+        this.executeCommands(response.cmds, term);
         this.scope.onHeartbeatResponse(
           response.rfsScope,
           response.haStatus.state === HaState.ACTIVE,
@@ -269,14 +269,14 @@ export class SimDatanodeToNamenodeLink {
     const { scope, datanode } = this;
     const recheck = this.recheck?.awaited.size === 0 ? this.recheck.of : undefined;
     const rfsRechecked = recheck && scope.respond(recheck, this.reports, (id) => datanode.find(id));
-    for (const id of rfsRechecked?.absent ?? []) this.told.delete(id);
+    for (const id of rfsRechecked?.absent ?? []) this.reportedStamps.delete(id);
     const taken = this.reports.take();
     const blocks = incrementalReportToProto(taken);
     const request = { registration: this.registration!, blockPoolId: '', blocks, rfsRechecked };
-    this.ask<BlockReceivedAndDeletedResponseProto>(
+    this.call<BlockReceivedAndDeletedResponseProto>(
       (server, back) => back(server.services.datanodes.incrementalReport(request, datanode.ip)),
       ({ rfsOwnership, rfsChecks }) => {
-        for (const { blocks: infos } of blocks) for (const info of infos) this.noteTold(info);
+        for (const { blocks: infos } of blocks) for (const info of infos) this.noteReported(info);
         if (recheck !== undefined) {
           scope.onRecheckDelivered();
           this.recheck = undefined;
@@ -290,11 +290,11 @@ export class SimDatanodeToNamenodeLink {
 
   private reportCache(): void {
     const request = { registration: this.registration!, blockPoolId: '', blocks: this.datanode.cache.blocks };
-    this.toldCache = undefined;
-    this.ask(
+    this.reportedCache = undefined;
+    this.call(
       (server, back) => back(server.services.datanodes.cacheReport(request, this.datanode.ip) ?? true),
       () => {
-        this.toldCache = request.blocks.join();
+        this.reportedCache = request.blocks.join();
       },
     );
   }
@@ -317,11 +317,11 @@ export class SimDatanodeToNamenodeLink {
       for (const [id, stamp] of finalized) if (hashed.finalized.get(id) !== stamp) finalized.delete(id);
     }
     // The report leaves out replicas that are being deleted, so the namenode forgets them.
-    for (const id of this.told.keys()) if (!finalized.has(id)) this.told.delete(id);
+    for (const id of this.reportedStamps.keys()) if (!finalized.has(id)) this.reportedStamps.delete(id);
     const context = { totalRpcs: 1, curRpc: 0, id: BigInt(1 + random.below(1 << 30)), leaseId };
     const request = { registration: this.registration!, blockPoolId: '', reports: [report], context };
     if (random.below(4) === 0) this.repeatLater(request);
-    this.ask<BlockReportResponseProto & { term: number }>(
+    this.call<BlockReportResponseProto & { term: number }>(
       (server, back) =>
         server.services.datanodes.blockReport(request, this.datanode.ip, {
           reply: (response) => {
@@ -337,10 +337,10 @@ export class SimDatanodeToNamenodeLink {
         }
         this.fullReportDueMs = nowMs + FULL_REPORT_MS;
         this.hasReportedUnverified = report.rfsUnverified === true;
-        this.told.clear();
+        this.reportedStamps.clear();
         // Replicas that have changed since the report was made are not reported yet.
-        for (const [id, stamp] of finalized) if (this.datanode.holds(id, stamp)) this.told.set(id, stamp);
-        if (cmd !== undefined) this.obey([cmd], term);
+        for (const [id, stamp] of finalized) if (this.datanode.holds(id, stamp)) this.reportedStamps.set(id, stamp);
+        if (cmd !== undefined) this.executeCommands([cmd], term);
         this.learn(rfsOwnership);
         this.scope.reportedAll();
       },
@@ -363,13 +363,13 @@ export class SimDatanodeToNamenodeLink {
     );
   }
 
-  private noteTold({ block, status }: ReceivedDeletedBlockInfoProto): void {
+  private noteReported({ block, status }: ReceivedDeletedBlockInfoProto): void {
     if (status === BlockStatus.RECEIVED && this.datanode.holds(block.blockId, block.genStamp)) {
-      this.told.set(block.blockId, block.genStamp);
-    } else this.told.delete(block.blockId);
+      this.reportedStamps.set(block.blockId, block.genStamp);
+    } else this.reportedStamps.delete(block.blockId);
   }
 
-  private obey(commands: readonly DatanodeCommandProto[], term: number): void {
+  private executeCommands(commands: readonly DatanodeCommandProto[], term: number): void {
     for (const command of commands) {
       if (command.cmdType === CommandType.RegisterCommand) this.registered = false;
       else this.datanode.obey(this, command, term);
@@ -377,7 +377,7 @@ export class SimDatanodeToNamenodeLink {
   }
 
   /** Makes a call to the namenode. When the namenode refuses it, the datanode registers again. */
-  private ask<T>(
+  private call<T>(
     work: (server: SimNamenodeServices, back: (result: T | Failure) => void, origin: CallOrigin) => void,
     done: (result: T) => void,
     failed: () => void = () => {},

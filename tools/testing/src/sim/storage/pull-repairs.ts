@@ -6,7 +6,7 @@ import { simulateRpcCall } from './rpc.js';
 
 const TIMEOUT_MS = 3000;
 /** For one in this many replicas, the volume has no room for a repair. */
-const HOPELESS_ONE_IN = 2;
+const UNREPAIRABLE_ONE_IN = 2;
 
 /** What a holder can give: all of the text, but for the damaged range. */
 interface Offer {
@@ -95,17 +95,17 @@ export class SimPullRepairs implements PullRepairsView {
     const lacksRange = (offer: Offer) => offer.damagedRange !== undefined && offer.damagedRange === first.damagedRange;
     if (offers.every(lacksRange) && (own === null || lacksRange(own))) return false;
     const old = node.replicas.get(block.id);
-    if (old !== undefined && this.isHopeless(block, old)) return false;
+    if (old !== undefined && this.isUnrepairable(block, old)) return false;
     if (!node.work.replace(block, first.text)) return false;
     if (old !== undefined) node.verify(block.id);
     return true;
   }
 
   /** Only where the plain way is open: it deletes an outdated replica, and a damaged one if there are two good ones. */
-  private isHopeless({ id, stamp }: BlockReference, old: SimReplica): boolean {
+  private isUnrepairable({ id, stamp }: BlockReference, old: SimReplica): boolean {
     const { datanodes, leaving } = this.world;
     const isGood = (node: SimDatanode) => node.holds(id, stamp) && node.pulls.damagedRange(id) === undefined;
     const good = datanodes.filter((node) => node !== this.node && !leaving.has(node) && isGood(node));
-    return old.stamp % HOPELESS_ONE_IN === 0 && (old.stamp < stamp || good.length >= 2);
+    return old.stamp % UNREPAIRABLE_ONE_IN === 0 && (old.stamp < stamp || good.length >= 2);
   }
 }

@@ -235,7 +235,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
 
   find(id: number): ReturnType<SimDatanode['find']> {
     const replica = this.replicas.get(id) ?? this.phantoms?.get(id);
-    if (replica === undefined || replica.state === 'TEMPORARY' || this.isGoing(id, replica)) return undefined;
+    if (replica === undefined || replica.state === 'TEMPORARY' || this.isBeingDeleted(id, replica)) return undefined;
     const status = replicaStateBeforeRecovery(replica) === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
     return { volume: this.volume, info: incrementalReportEntry(id, replica.stamp, replica.text.length, status) };
   }
@@ -248,7 +248,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
     const finalized = new Map<number, number>();
     for (const [id, replica] of new Map([...(this.phantoms ?? []), ...this.replicas])) {
       const state = replicaStateBeforeRecovery(replica);
-      if (state === 'TEMPORARY' || this.isGoing(id, replica)) continue;
+      if (state === 'TEMPORARY' || this.isBeingDeleted(id, replica)) continue;
       if (!scope.hasInFullReport(id as BlockId, replica.stamp)) continue;
       report.add(id, replica.text.length, replica.stamp, replicaStateToProto(state), scope.isUnclaimed(id as BlockId));
       if (state === 'FINALIZED') finalized.set(id, replica.stamp);
@@ -336,7 +336,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
     else this.receiving(id, replica);
   }
 
-  private isGoing(id: number, { stamp }: SimReplica): boolean {
+  private isBeingDeleted(id: number, { stamp }: SimReplica): boolean {
     return this.deletions.some((command) => command.id === id && command.stamp === stamp);
   }
 

@@ -112,9 +112,9 @@ export class SimRemoteStore {
   private commitUncertainly(commit: RemoteStoreCommit): boolean | Error {
     const { random } = this;
     if (this.uncertainOneIn === 0 || random.below(this.uncertainOneIn) > 0) return this.commit(commit);
-    const fate = random.below(3);
-    if (fate === 0) this.commit(commit);
-    else if (fate === 1) this.scheduler.after(random.below(LATE_COMMIT_MS), () => this.commit(commit));
+    const outcome = random.below(3);
+    if (outcome === 0) this.commit(commit);
+    else if (outcome === 1) this.scheduler.after(random.below(LATE_COMMIT_MS), () => this.commit(commit));
     return new Error('the answer to a commit was lost');
   }
 

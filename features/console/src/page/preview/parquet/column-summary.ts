@@ -47,9 +47,9 @@ export function parquetColumnsOf(metadata: FileMetaData): readonly ParquetColumn
 }
 
 /** The minimum or maximum of the values; undefined if any value is missing. */
-function extreme(values: readonly unknown[], further: (a: never, b: never) => boolean): unknown {
+function extreme(values: readonly unknown[], isMoreExtreme: (a: never, b: never) => boolean): unknown {
   if (values.length === 0 || values.includes(undefined)) return undefined;
-  return values.reduce((best, value) => (further(value as never, best as never) ? value : best));
+  return values.reduce((best, value) => (isMoreExtreme(value as never, best as never) ? value : best));
 }
 
 function typeOf({ type, logical_type: logical, converted_type: converted, precision, scale }: SchemaElement): string {

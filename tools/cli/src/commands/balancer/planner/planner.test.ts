@@ -167,16 +167,16 @@ const on = (uuid: string, rack: string): BalancerDatanode => datanode(uuid, rack
 
 test('a block is not moved to a datanode that has it, and is never on fewer racks afterwards', () => {
   const [a, b, c, d] = [on('a', '/r1'), on('b', '/r1'), on('c', '/r2'), on('d', '/r2')];
-  const goes = (locations: BalancerDatanode[], from: BalancerDatanode, to: BalancerDatanode): string | undefined => {
+  const canMove = (locations: BalancerDatanode[], from: BalancerDatanode, to: BalancerDatanode): string | undefined => {
     const { moves, sourceNode } = choice(locations, from, to);
     return moves.next(sourceNode, 0)?.proxy.uuid;
   };
-  assert.equal(goes([a, b], a, b), undefined, 'the target already has it');
-  assert.equal(goes([a, c], a, d), undefined, 'both would be on r2');
-  assert.equal(goes([a, c], a, b), 'a', 'on the same rack, from a neighbour of the target');
-  assert.equal(goes([a, b, c], a, d), 'c', 'r1 keeps one');
-  assert.equal(goes([a, b], a, c), 'a', 'a rack more');
-  assert.equal(goes([b, c], a, d), undefined, 'the source no longer has it');
+  assert.equal(canMove([a, b], a, b), undefined, 'the target already has it');
+  assert.equal(canMove([a, c], a, d), undefined, 'both would be on r2');
+  assert.equal(canMove([a, c], a, b), 'a', 'on the same rack, from a neighbour of the target');
+  assert.equal(canMove([a, b, c], a, d), 'c', 'r1 keeps one');
+  assert.equal(canMove([a, b], a, c), 'a', 'a rack more');
+  assert.equal(canMove([b, c], a, d), undefined, 'the source no longer has it');
 });
 
 test("the balancer respects each datanode's limit of concurrent moves, and backs off after a failure", () => {

@@ -146,12 +146,12 @@ export const appendToFileCommandInfo: FsCommandInfo = {
 };
 
 export class AppendToFileCommand extends CommandWithDestination {
-  private newBlock = false;
+  private startsNewBlock = false;
   private fromStandardInput = false;
 
   protected override async takeOptions(args: string[]): Promise<void> {
     if (args.length < 2) throw new ShellError('missing destination argument');
-    this.newBlock = takeFsOptions(args, { min: 2, flags: ['n'] }).has('n');
+    this.startsNewBlock = takeFsOptions(args, { min: 2, flags: ['n'] }).has('n');
     await this.takeTarget(args);
   }
 
@@ -168,13 +168,13 @@ export class AppendToFileCommand extends CommandWithDestination {
     }
     for (const source of sources) source.existing();
     if (!this.target.exists) await (await files.create(path, { overwrite: false })).close();
-    const sink = await files.append(path, this.newBlock);
+    const sink = await files.append(path, this.startsNewBlock);
     let closed = false;
     try {
-      if (this.fromStandardInput) await pour(this.shell.stdin, sink);
+      if (this.fromStandardInput) await copyToSink(this.shell.stdin, sink);
       for (const source of sources) {
         const bytes = await source.files.open(source.path);
-        await this.using(bytes, () => pour(bytes, sink));
+        await this.using(bytes, () => copyToSink(bytes, sink));
       }
       await sink.close();
       closed = true;
@@ -237,7 +237,7 @@ export class GetMergeCommand extends FsShellCommand {
     if (lengthBytes > 0) {
       const bytes = await source.files.open(source.path);
       try {
-        await pour(bytes, sink);
+        await copyToSink(bytes, sink);
       } finally {
         await bytes.close();
       }
@@ -247,7 +247,7 @@ export class GetMergeCommand extends FsShellCommand {
   }
 }
 
-async function pour(source: AsyncIterable<Uint8Array>, sink: ByteSink): Promise<void> {
+async function copyToSink(source: AsyncIterable<Uint8Array>, sink: ByteSink): Promise<void> {
   for await (const chunk of source) await sink.write(chunk);
 }
 

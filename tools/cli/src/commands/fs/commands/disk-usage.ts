@@ -71,12 +71,12 @@ export const dfCommandInfo: FsCommandInfo = {
 };
 
 export class DfCommand extends FsShellCommand {
-  private human = false;
+  private isHumanReadable = false;
   private table!: TextTable;
   private json: JsonArrayWriter | undefined;
 
   protected override takeOptions(args: string[]): void {
-    this.human = takeFsOptions(args, { min: 0, flags: ['h'] }).has('h');
+    this.isHumanReadable = takeFsOptions(args, { min: 0, flags: ['h'] }).has('h');
     if (args.length === 0) args.push('/');
     const columns = [{ header: 'Filesystem' }];
     const figures = ['Size', 'Used', 'Available', 'Use%'].map((header) => ({ header, right: true }));
@@ -91,7 +91,9 @@ export class DfCommand extends FsShellCommand {
       this.json.add({ filesystem, size: capacityBytes, used: usedBytes, available: remainingBytes });
       return;
     }
-    const [size, used, free] = [capacityBytes, usedBytes, remainingBytes].map((bytes) => formatSize(bytes, this.human));
+    const [size, used, free] = [capacityBytes, usedBytes, remainingBytes].map((bytes) =>
+      formatSize(bytes, this.isHumanReadable),
+    );
     this.table.add([filesystem, size!, used!, free!, `${((usedBytes / capacityBytes) * 100).toFixed(0)}%`]);
   }
 

@@ -49,14 +49,14 @@ export const tailCommandInfo: FsCommandInfo = {
 };
 
 export class TailCommand extends OneFile {
-  private follow = false;
+  private shouldFollow = false;
   private pauseMs = DEFAULT_PAUSE_MS;
 
   protected override takeOptions(args: string[]): void {
     const options = takeFsOptions(args, { min: 1, max: 1, flags: ['f'], valued: ['s'] });
-    this.follow = options.has('f');
+    this.shouldFollow = options.has('f');
     const text = options.value('s');
-    if (!this.follow || !text) return;
+    if (!this.shouldFollow || !text) return;
     if (!/^\d+$/.test(text)) throw new UsageError(`For input string: "${text}"`);
     if (Number(text) > 0) this.pauseMs = Number(text);
   }
@@ -64,7 +64,7 @@ export class TailCommand extends OneFile {
   protected override async process(item: PathItem): Promise<void> {
     item.requireFile();
     let offset = await this.showFrom(item, undefined);
-    while (this.follow) {
+    while (this.shouldFollow) {
       await this.shell.out.flush();
       await pause(this.shell.clock, this.pauseMs);
       offset = await this.showFrom(item, offset);

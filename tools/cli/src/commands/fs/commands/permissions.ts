@@ -5,7 +5,7 @@ import { takeFsOptions } from '../framework/options.js';
 import type { PathItem } from '../model/path-item.js';
 
 /** Adds the attempted action before the message of a refusal. */
-async function telling(what: string, item: PathItem, work: () => Promise<void>): Promise<void> {
+async function withErrorContext(what: string, item: PathItem, work: () => Promise<void>): Promise<void> {
   try {
     await work();
   } catch (error) {
@@ -34,7 +34,7 @@ export class ChmodCommand extends FsShellCommand {
   protected override async process(item: PathItem): Promise<void> {
     const mode = this.change.apply(item.existing());
     if (mode === item.existing().mode) return;
-    await telling('permissions', item, () => item.files.setMode(item.path, mode));
+    await withErrorContext('permissions', item, () => item.files.setMode(item.path, mode));
   }
 }
 
@@ -72,7 +72,7 @@ export class ChownCommand extends FsShellCommand {
     const owner = this.owner === status.owner ? undefined : this.owner;
     const group = this.group === status.group ? undefined : this.group;
     if (owner === undefined && group === undefined) return;
-    await telling('ownership', item, () => item.files.setOwner(item.path, owner, group));
+    await withErrorContext('ownership', item, () => item.files.setOwner(item.path, owner, group));
   }
 }
 

@@ -24,11 +24,11 @@ export const setrepCommandInfo: FsCommandInfo = {
 
 export class SetRepCommand extends FsShellCommand {
   private replication = 0;
-  private wait = false;
+  private shouldWait = false;
   private readonly changed: PathItem[] = [];
 
   protected override takeOptions(args: string[]): void {
-    this.wait = takeFsOptions(args, { min: 2, flags: ['R', 'w'] }).has('w');
+    this.shouldWait = takeFsOptions(args, { min: 2, flags: ['R', 'w'] }).has('w');
     this.recursive = true;
     const text = args.shift()!;
     this.replication = Number(text);
@@ -52,7 +52,7 @@ export class SetRepCommand extends FsShellCommand {
       throw new ShellError(`Could not set replication for: ${item}`);
     }
     this.shell.out.line(`Replication ${this.replication} set: ${item}`);
-    if (this.wait) this.changed.push(item);
+    if (this.shouldWait) this.changed.push(item);
   }
 
   protected override async finish(): Promise<void> {
@@ -87,11 +87,11 @@ export const truncateCommandInfo: FsCommandInfo = {
 
 export class TruncateCommand extends FsShellCommand {
   private lengthBytes = 0;
-  private wait = false;
+  private shouldWait = false;
   private readonly unfinished: PathItem[] = [];
 
   protected override takeOptions(args: string[]): void {
-    this.wait = takeFsOptions(args, { min: 2, flags: ['w'] }).has('w');
+    this.shouldWait = takeFsOptions(args, { min: 2, flags: ['w'] }).has('w');
     const text = args.shift()!;
     this.lengthBytes = Number(text);
     if (!isInteger(text, 2 ** 63)) {
@@ -109,7 +109,7 @@ export class TruncateCommand extends FsShellCommand {
       );
     }
     if (await item.files.truncate(item.path, this.lengthBytes)) this.printDone(item);
-    else if (this.wait) this.unfinished.push(item);
+    else if (this.shouldWait) this.unfinished.push(item);
     else {
       this.shell.out.line(
         `Truncating ${item} to length: ${this.lengthBytes}. ` +

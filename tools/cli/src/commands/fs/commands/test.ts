@@ -18,14 +18,14 @@ export const fsTestCommandInfo: FsCommandInfo = {
 };
 
 export class FsTestCommand extends FsShellCommand {
-  private question = '';
+  private testFlag = '';
 
   protected override takeOptions(args: string[]): void {
     const options = takeFsOptions(args, { min: 1, max: 1, flags: ['e', 'd', 'f', 's', 'z', 'w', 'r'] });
     const flags = options.flags();
     if (flags.length === 0) throw new UsageError('No test flag given');
     if (flags.length > 1) throw new UsageError('Only one test flag is allowed');
-    this.question = flags[0]!;
+    this.testFlag = flags[0]!;
   }
 
   protected override async process(item: PathItem): Promise<void> {
@@ -38,7 +38,7 @@ export class FsTestCommand extends FsShellCommand {
 
   private async holds(item: PathItem): Promise<boolean> {
     const { kind, lengthBytes } = item.existing();
-    switch (this.question) {
+    switch (this.testFlag) {
       case 'd':
         return kind === 'directory';
       case 'f':
@@ -49,7 +49,7 @@ export class FsTestCommand extends FsShellCommand {
         return lengthBytes === 0;
       case 'w':
       case 'r':
-        return item.files.mayAccess(item.path, this.question);
+        return item.files.mayAccess(item.path, this.testFlag);
       default:
         return true;
     }

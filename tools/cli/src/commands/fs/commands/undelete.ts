@@ -23,7 +23,7 @@ export const undeleteCommandInfo: FsCommandInfo = {
 };
 
 export class UndeleteCommand extends FsShellCommand {
-  private lists = false;
+  private shouldList = false;
   private fileId: number | undefined;
   private sinceMs: number | undefined;
   private startedMs = 0;
@@ -31,8 +31,8 @@ export class UndeleteCommand extends FsShellCommand {
   protected override takeOptions(args: string[]): void {
     const options = takeFsOptions(args, { min: 1, flags: ['list'], valued: ['id', 'since'] });
     const [id, since] = [options.value('id'), options.value('since')];
-    this.lists = options.has('list');
-    if ([this.lists, id, since].filter(Boolean).length > 1)
+    this.shouldList = options.has('list');
+    if ([this.shouldList, id, since].filter(Boolean).length > 1)
       throw new UsageError('Specify only one of -list, -id and -since.');
     if (id !== undefined && (parseCounter(id) === undefined || args.length > 1))
       throw new UsageError('-id needs a number and one path.');
@@ -52,14 +52,14 @@ export class UndeleteCommand extends FsShellCommand {
   }
 
   protected override async missing(item: PathItem): Promise<void> {
-    if (this.lists) throw pathNotFoundError(item.toString());
+    if (this.shouldList) throw pathNotFoundError(item.toString());
     await this.undelete(item, item.path, this.fileId);
     if (this.sinceMs !== undefined && (await item.files.status(item.path))?.kind === 'directory')
       await this.undeleteBelow(item, item.path, this.sinceMs);
   }
 
   protected override async process(item: PathItem): Promise<void> {
-    if (this.lists) {
+    if (this.shouldList) {
       item.requireDirectory();
       let count = 0;
       for await (const entry of deletedOf(item).list(item.path)) {

@@ -63,14 +63,14 @@ export class ChmodModeChange {
 
   private parseSymbolic(text: string): boolean {
     const clause = /\s*([ugoa]*)([+=-]+)([rwxXt]+)([,\s]*)\s*/y;
-    let first = true;
+    let isFirst = true;
     let separated = true;
-    while (first || clause.lastIndex < text.length) {
+    while (isFirst || clause.lastIndex < text.length) {
       const match: RegExpExecArray | null = separated ? clause.exec(text) : null;
       if (match === null) return false;
       this.note(match[1]!, match[2]!.at(-1) as Action, match[3]!);
       separated = match[4]!.includes(',');
-      first = false;
+      isFirst = false;
     }
     return true;
   }

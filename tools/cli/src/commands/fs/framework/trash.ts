@@ -58,10 +58,10 @@ export class Trash {
 
   /** Renames `Current` to a checkpoint with the present time. */
   async checkpoint(): Promise<void> {
-    for (const root of await this.files.trashRoots()) await this.putAside(root);
+    for (const root of await this.files.trashRoots()) await this.createCheckpoint(root);
   }
 
-  private async putAside(root: string): Promise<void> {
+  private async createCheckpoint(root: string): Promise<void> {
     const { files } = this;
     const current = `${root}/Current`;
     if ((await files.status(current)) === undefined) return;

@@ -40,8 +40,8 @@ async function readHeader(input: BufferedStreamReader): Promise<Header> {
       `unsupported sequence file version ${version}; versions ${OLDEST_VERSION} to ${NEWEST_VERSION} are supported`,
     );
   }
-  const key = shower(await text(input));
-  const value = shower(await text(input));
+  const key = decoderFor(await text(input));
+  const value = decoderFor(await text(input));
   const [compressed, inBlocks] = await input.take(2);
   let codec: Decompressor | undefined;
   if (compressed !== 0) {
@@ -56,7 +56,7 @@ async function readHeader(input: BufferedStreamReader): Promise<Header> {
   return { key, value, codec, inBlocks: inBlocks !== 0 };
 }
 
-function shower(className: string): WritableDecoder {
+function decoderFor(className: string): WritableDecoder {
   const writable = findWritableDecoder(className);
   if (writable === undefined) throw new MalformedBytes(`WritableName can't load class: ${className}`);
   return writable;

@@ -102,10 +102,10 @@ export class WebHdfsShellFileSystem implements ShellFileSystem {
 
   async checksum(path: string): Promise<FileChecksum | undefined> {
     const response = await this.calls.fromDatanode('GETFILECHECKSUM', path, (url) => this.calls.askData('GET', url));
-    const answer = (await response.json()) as {
+    const body = (await response.json()) as {
       readonly FileChecksum: { readonly algorithm: string; readonly bytes: string; readonly length: number };
     };
-    const { algorithm, bytes, length } = answer.FileChecksum;
+    const { algorithm, bytes, length } = body.FileChecksum;
     return { algorithm, bytes: Buffer.from(bytes, 'hex').subarray(0, length) };
   }
 

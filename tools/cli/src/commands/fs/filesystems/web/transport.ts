@@ -36,7 +36,7 @@ export class WebHdfsTransport {
 
   /** Returns the JSON of an operation; undefined when the response is empty. */
   async json<T>(method: HttpMethod, op: string, path: string, parameters: WebHdfsParameters = {}): Promise<T> {
-    const response = await this.askNamenode(method, op, path, parameters);
+    const response = await this.requestNamenode(method, op, path, parameters);
     const text = await response.text();
     return (text === '' ? undefined : JSON.parse(text)) as T;
   }
@@ -46,7 +46,7 @@ export class WebHdfsTransport {
    * serve the bytes itself.
    */
   async dataUrl(method: HttpMethod, op: string, path: string, parameters: WebHdfsParameters = {}): Promise<URL> {
-    const response = await this.askNamenode(method, op, path, parameters);
+    const response = await this.requestNamenode(method, op, path, parameters);
     await response.body?.cancel();
     return new URL(response.headers.get('location') ?? response.url);
   }
@@ -74,7 +74,7 @@ export class WebHdfsTransport {
     return checked(url, this.options.client.fetchWithoutLogin(url, { method, ...more }));
   }
 
-  private async askNamenode(
+  private async requestNamenode(
     method: HttpMethod,
     op: string,
     path: string,
@@ -85,7 +85,7 @@ export class WebHdfsTransport {
     for (let attempt = 1; ; attempt++) {
       const url = this.urlOf(namenodes[this.current] as Address, op, path, parameters);
       try {
-        return await this.askTraced(method, op, url);
+        return await this.requestTraced(method, op, url);
       } catch (error) {
         if (attempt >= attempts || !(error instanceof FailureError)) throw error;
         const { code } = error.failure;
@@ -101,11 +101,11 @@ export class WebHdfsTransport {
    * Sends a request with the span for which it is made. For a request to a datanode, the redirect of the namenode names
    * the span.
    */
-  private askTraced(method: HttpMethod, op: string, url: URL): Promise<Response> {
-    const ask = (more: RequestInit = {}) => checked(url, this.options.client.fetch(url, { method, ...more }));
+  private requestTraced(method: HttpMethod, op: string, url: URL): Promise<Response> {
+    const send = (more: RequestInit = {}) => checked(url, this.options.client.fetch(url, { method, ...more }));
     const span = this.options.tracer?.active?.child(`${method} ${op}`, SpanKind.CLIENT);
-    if (span === undefined) return ask();
-    return span.cover(() => ask({ headers: { traceparent: span.traceParent } }));
+    if (span === undefined) return send();
+    return span.cover(() => send({ headers: { traceparent: span.traceParent } }));
   }
 
   private urlOf(namenode: Address, op: string, path: string, parameters: WebHdfsParameters): URL {
@@ -121,10 +121,10 @@ export class WebHdfsTransport {
 }
 
 /** The response to a request. Throws a FailureError when it is refused or gets no response. */
-async function checked(url: URL, answer: Promise<Response>): Promise<Response> {
+async function checked(url: URL, pendingResponse: Promise<Response>): Promise<Response> {
   let response: Response;
   try {
-    response = await answer;
+    response = await pendingResponse;
   } catch (error) {
     throw new FailureError(fetchErrorToRefusal(error, url.host));
   }

@@ -9,7 +9,7 @@ import type { HttpMethod, WebHdfsTransport } from './transport.js';
  */
 export class WebHdfsUpload implements ByteSink {
   private readonly stop = new AbortController();
-  private readonly answer: Promise<Response>;
+  private readonly pendingResponse: Promise<Response>;
   /** The piece that the connection has not taken yet. */
   private piece: Uint8Array | undefined;
   private isComplete = false;
@@ -23,12 +23,12 @@ export class WebHdfsUpload implements ByteSink {
     const headers = { 'content-type': 'application/octet-stream' };
     // Node.js requires `duplex: 'half'` for a streamed body.
     const request = { body, headers, signal: this.stop.signal, duplex: 'half' } as RequestInit;
-    this.answer = calls.askData(method, url, request).finally(() => {
+    this.pendingResponse = calls.askData(method, url, request).finally(() => {
       this.isAnswered = true;
       this.wake();
     });
     // The next write, or closing the file, throws the error.
-    this.answer.catch(() => undefined);
+    this.pendingResponse.catch(() => undefined);
   }
 
   async write(chunk: Uint8Array): Promise<void> {
@@ -37,14 +37,14 @@ export class WebHdfsUpload implements ByteSink {
     this.wake();
     while (this.piece !== undefined && !this.isAnswered) await this.change();
     if (!this.isAnswered) return;
-    await this.answer;
+    await this.pendingResponse;
     throw new FailureError(failure('IOException', 'the server responded before the upload was complete'));
   }
 
   async close(): Promise<void> {
     this.isComplete = true;
     this.wake();
-    await (await this.answer).arrayBuffer();
+    await (await this.pendingResponse).arrayBuffer();
   }
 
   async abort(): Promise<void> {
