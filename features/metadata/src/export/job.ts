@@ -59,7 +59,7 @@ export interface ExportRequest {
   readonly call?: { readonly address: string; readonly timeMs: number };
   /** The id of the storage policy of files for which none is set. */
   readonly defaultPolicy: number;
-  /** Set for one nameservice's partial result: the fingerprint of the path's `Scope`. `format` is then ignored. */
+  /** Set for one nameservice's partial result: the fingerprint of the path's scope. `format` is then ignored. */
   readonly fingerprint?: string | undefined;
 }
 

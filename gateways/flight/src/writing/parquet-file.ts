@@ -1,12 +1,14 @@
 import { Compression, type RecordBatch, Table, transformParquetStream, WriterPropertiesBuilder } from 'parquet-wasm';
 import { toIpcStream } from '../arrow/index.js';
-import { invalidRequestRefusal } from '../errors.js';
+import { invalidRequestRefusal, unsupportedRequestRefusal } from '../errors.js';
 import { WasmPanicGuard } from '../parquet/index.js';
 import type { IncomingArrowMessage } from './incoming-messages.js';
 
 /** Readers get a row group as a whole, so it should not be larger than a block. */
 const GROUP_BYTES = 64 * 1024 * 1024;
 const GROUP_ROWS = 1024 * 1024;
+/** parquet-wasm computes offsets in 32 bits, so the footer of a larger file would point at the wrong data. */
+const MAX_FILE_BYTES = 2 ** 32;
 
 /** The pieces of a Parquet file with these messages, compressed with Snappy as Spark does. */
 export async function* encodeParquetFile(
@@ -27,7 +29,13 @@ export async function* encodeParquetFile(
   };
   try {
     const stream = await guard.run(() => transformParquetStream(ReadableStream.from(source()) as never, properties));
-    yield* guard.iterate(stream as unknown as AsyncIterable<Uint8Array>);
+    let fileBytes = 0;
+    for await (const chunk of guard.iterate(stream as unknown as AsyncIterable<Uint8Array>)) {
+      fileBytes += chunk.length;
+      if (fileBytes > MAX_FILE_BYTES)
+        throw unsupportedRequestRefusal('A Parquet file is limited to 4 GiB. Write several files, or an Arrow file');
+      yield chunk;
+    }
   } finally {
     guard.close();
   }
