@@ -16,7 +16,9 @@ const common = {
   platform: 'node',
   target: 'node20',
   // These packages find their native binaries by their own location, or are large and rarely needed.
-  external: JSON.parse(readFileSync(join(import.meta.dirname, 'external.json'), 'utf8')),
+  external: JSON.parse(readFileSync(join(import.meta.dirname, 'external.json'), 'utf8'))
+    // The tracing SDK needs this package installed, but prom-client would load its 44 files at the start of each daemon.
+    .filter((name) => name !== '@opentelemetry/api'),
   metafile: true,
   absWorkingDir: ROOT,
   logLevel: 'warning',
