@@ -6,20 +6,20 @@ import {
   type XAttrEncoding,
 } from '@rfs/protocol/attributes';
 import type { AclStatusProto, XAttrProto } from '@rfs/protocol/messages';
-import { jsonArray, jsonBoolean, jsonNullable, jsonObject, jsonString, withJsonRootKey } from './json-serializer.js';
+import {
+  type JsonOf,
+  jsonArray,
+  jsonBoolean,
+  jsonNullable,
+  jsonObject,
+  jsonString,
+  withJsonRootKey,
+} from './json-serializer.js';
 
 /** The fields of JsonUtil.toJsonString(AclStatus). */
-interface AclStatusJson {
-  readonly entries: readonly string[];
-  readonly group: string;
-  readonly owner: string;
-  readonly permission: string | undefined;
-  readonly stickyBit: boolean;
-}
-
 export const aclStatusReply = withJsonRootKey(
   'AclStatus',
-  jsonObject<AclStatusJson>(
+  jsonObject(
     {
       entries: jsonArray(jsonString),
       group: jsonString,
@@ -31,7 +31,13 @@ export const aclStatusReply = withJsonRootKey(
   ),
 );
 
-export function aclStatusJson({ owner, group, sticky, entries, permission }: AclStatusProto): AclStatusJson {
+export function aclStatusJson({
+  owner,
+  group,
+  sticky,
+  entries,
+  permission,
+}: AclStatusProto): JsonOf<typeof aclStatusReply> {
   return {
     entries: aclFromProto(entries).map(formatAclEntry),
     group,
@@ -41,17 +47,12 @@ export function aclStatusJson({ owner, group, sticky, entries, permission }: Acl
   };
 }
 
-interface XAttrJson {
-  readonly name: string;
-  readonly value: string | null;
-}
-
 export const xattrsReply = withJsonRootKey(
   'XAttrs',
-  jsonArray(jsonObject<XAttrJson>({ name: jsonString, value: jsonNullable(jsonString) })),
+  jsonArray(jsonObject({ name: jsonString, value: jsonNullable(jsonString) })),
 );
 
-export function xattrsJson(xattrs: readonly XAttrProto[], encoding: XAttrEncoding): XAttrJson[] {
+export function xattrsJson(xattrs: readonly XAttrProto[], encoding: XAttrEncoding): JsonOf<typeof xattrsReply> {
   return xattrs.map((xattr) => ({
     name: formatXAttrName(xattr),
     value: xattr.value === undefined ? null : encodeXAttrValue(xattr.value, encoding),

@@ -6,6 +6,7 @@ import {
 } from '@rfs/protocol/erasure-coding';
 import { type ErasureCodingPolicyProto, ErasureCodingPolicyState } from '@rfs/protocol/messages';
 import {
+  type JsonOf,
   jsonArray,
   jsonBoolean,
   jsonEnum,
@@ -17,29 +18,10 @@ import {
   withJsonRootKey,
 } from './json-serializer.js';
 
-interface SchemaJson {
-  readonly codecName: string;
-  readonly numDataUnits: number;
-  readonly numParityUnits: number;
-  readonly extraOptions: ReadonlyMap<string, string>;
-}
-
 /** What Jackson writes for Java's ErasureCodingPolicy: its own fields, and some fields of its schema a second time. */
-interface PolicyJson {
-  readonly name: string;
-  readonly schema: SchemaJson;
-  readonly cellSize: number;
-  readonly id: number;
-  readonly replicationPolicy: boolean;
-  readonly codecName: string;
-  readonly numDataUnits: number;
-  readonly numParityUnits: number;
-  readonly systemPolicy: boolean;
-}
-
-const policy = jsonObject<PolicyJson>({
+const policy = jsonObject({
   name: jsonString,
-  schema: jsonObject<SchemaJson>({
+  schema: jsonObject({
     codecName: jsonString,
     numDataUnits: jsonInteger,
     numParityUnits: jsonInteger,
@@ -57,23 +39,18 @@ const policy = jsonObject<PolicyJson>({
 /** The policy without a wrapper object, or `null` for replicated files. */
 export const ecPolicyReply = jsonNullable(policy);
 
-interface PolicyInfoJson {
-  readonly state: keyof typeof ErasureCodingPolicyState;
-  readonly policy: PolicyJson;
-}
-
 export const ecPoliciesReply = withJsonRootKey(
   'ErasureCodingPolicies',
   withJsonRootKey(
     'ErasureCodingPolicyInfo',
-    jsonArray(jsonObject<PolicyInfoJson>({ state: jsonEnum('DISABLED', 'ENABLED', 'REMOVED'), policy })),
+    jsonArray(jsonObject({ state: jsonEnum('DISABLED', 'ENABLED', 'REMOVED'), policy })),
   ),
 );
 
 /** The coders, by the name of their codec. */
 export const ecCodecsReply = withJsonRootKey('ErasureCodingCodecs', jsonMap(jsonString));
 
-export function ecPolicyJson(message: ErasureCodingPolicyProto): PolicyJson {
+export function ecPolicyJson(message: ErasureCodingPolicyProto): JsonOf<typeof policy> {
   const found: ErasureCodingPolicy = ecPolicyFromProto(message);
   const units = { codecName: found.codec, numDataUnits: found.dataUnits, numParityUnits: found.parityUnits };
   const options = message.schema?.options.map(({ key, value }) => [key, value] as const);
@@ -88,7 +65,7 @@ export function ecPolicyJson(message: ErasureCodingPolicyProto): PolicyJson {
   };
 }
 
-export function ecPolicyInfoJson(message: ErasureCodingPolicyProto): PolicyInfoJson {
+export function ecPolicyInfoJson(message: ErasureCodingPolicyProto): JsonOf<typeof ecPoliciesReply>[number] {
   const state = message.state ?? ErasureCodingPolicyState.ENABLED;
   const names = Object.keys(ErasureCodingPolicyState) as (keyof typeof ErasureCodingPolicyState)[];
   return {

@@ -6,6 +6,7 @@ import {
   type HdfsFileStatusProto,
 } from '@rfs/protocol/messages';
 import {
+  type JsonOf,
   jsonArray,
   jsonBoolean,
   jsonEnum,
@@ -17,41 +18,7 @@ import {
   withJsonRootKey,
 } from './json-serializer.js';
 
-interface ErasureCodingPolicy {
-  readonly name: string;
-  readonly cellSize: number;
-  readonly numDataUnits: number;
-  readonly numParityUnits: number;
-  readonly codecName: string;
-  readonly id: number;
-  readonly extraOptions: ReadonlyMap<string, string>;
-}
-
-/** The fields of JsonUtil.toJsonMap(HdfsFileStatus). */
-export interface FileStatusJson {
-  readonly accessTime: number;
-  readonly aclBit: true | undefined;
-  readonly blockSize: number;
-  readonly childrenNum: number;
-  readonly ecBit: true | undefined;
-  readonly ecPolicy: string | undefined;
-  readonly ecPolicyObj: ErasureCodingPolicy | undefined;
-  readonly encBit: true | undefined;
-  readonly fileId: number;
-  readonly group: string;
-  readonly length: number;
-  readonly modificationTime: number;
-  readonly owner: string;
-  readonly pathSuffix: string;
-  readonly permission: string;
-  readonly replication: number;
-  readonly snapshotEnabled: true | undefined;
-  readonly storagePolicy: number;
-  readonly symlink: string | undefined;
-  readonly type: 'FILE' | 'DIRECTORY' | 'SYMLINK';
-}
-
-const ecPolicy = jsonObject<ErasureCodingPolicy>({
+const ecPolicy = jsonObject({
   name: jsonString,
   cellSize: jsonInteger,
   numDataUnits: jsonInteger,
@@ -61,7 +28,8 @@ const ecPolicy = jsonObject<ErasureCodingPolicy>({
   extraOptions: jsonMap(jsonString),
 });
 
-export const fileStatusSerializer = jsonObject<FileStatusJson>(
+/** The fields of JsonUtil.toJsonMap(HdfsFileStatus). */
+export const fileStatusSerializer = jsonObject(
   {
     accessTime: jsonLong,
     aclBit: jsonBoolean,
@@ -95,21 +63,16 @@ export const fileStatusesReply = withJsonRootKey(
   withJsonRootKey('FileStatus', jsonArray(fileStatusSerializer)),
 );
 
-interface DirectoryListing {
-  readonly partialListing: readonly FileStatusJson[];
-  readonly remainingEntries: number;
-}
-
 export const directoryListingReply = withJsonRootKey(
   'DirectoryListing',
-  jsonObject<DirectoryListing>({ partialListing: fileStatusesReply, remainingEntries: jsonInteger }),
+  jsonObject({ partialListing: fileStatusesReply, remainingEntries: jsonInteger }),
 );
 
 const decoder = new TextDecoder();
 /** The permission bits and the sticky bit. */
 const MODE_BITS = 0o1777;
 
-export function fileStatusJson(status: HdfsFileStatusProto): FileStatusJson {
+export function fileStatusJson(status: HdfsFileStatusProto): JsonOf<typeof fileStatusSerializer> {
   const flags = status.flags ?? 0;
   const policy = status.ecPolicy && ecPolicyJson(status.ecPolicy);
   return {
@@ -152,13 +115,13 @@ function given(bit: number): true | undefined {
   return bit === 0 ? undefined : true;
 }
 
-function typeOf({ fileType }: HdfsFileStatusProto): FileStatusJson['type'] {
+function typeOf({ fileType }: HdfsFileStatusProto): JsonOf<typeof fileStatusSerializer>['type'] {
   if (fileType === FileType.IS_DIR) return 'DIRECTORY';
   return fileType === FileType.IS_SYMLINK ? 'SYMLINK' : 'FILE';
 }
 
 /** The message of a built-in policy has only its id. */
-function ecPolicyJson(message: ErasureCodingPolicyProto): ErasureCodingPolicy {
+function ecPolicyJson(message: ErasureCodingPolicyProto): JsonOf<typeof ecPolicy> {
   const policy = ecPolicyFromProto(message);
   return {
     name: policy.name,

@@ -9,6 +9,9 @@ export interface JsonSerializer<T> {
   write(value: T): string;
 }
 
+/** The type of the values that a serializer writes. */
+export type JsonOf<S> = S extends JsonSerializer<infer T> ? T : never;
+
 /** Writes a string as Jackson does: like JSON.stringify, but with hexadecimal digits in upper case. */
 export function quoteJsonString(value: string): string {
   const json = JSON.stringify(value);
@@ -50,16 +53,14 @@ export function jsonArray<T>({ schema, write }: JsonSerializer<T>): JsonSerializ
   };
 }
 
-type Fields<T> = { readonly [K in keyof T]-?: JsonSerializer<Exclude<T[K], undefined>> };
-
 /**
  * An object whose keys have the given order. This is Apache's order, from a TreeMap or HashMap. Fields with the value
  * undefined are left out; `optional` lists the fields that may be left out.
  */
-export function jsonObject<T extends object>(
-  fields: Fields<T>,
-  optional: readonly (keyof T)[] = [],
-): JsonSerializer<T> {
+export function jsonObject<T, Optional extends keyof T = never>(
+  fields: { readonly [K in keyof T]: JsonSerializer<T[K]> },
+  optional: readonly Optional[] = [],
+): JsonSerializer<{ readonly [K in keyof T]: K extends Optional ? T[K] | undefined : T[K] }> {
   const names = Object.keys(fields) as (keyof T & string)[];
   const keys = names.map((name) => `${quoteJsonString(name)}:`);
   const writers = names.map((name) => fields[name].write as (value: unknown) => string);
@@ -67,7 +68,7 @@ export function jsonObject<T extends object>(
     schema: {
       type: 'object',
       properties: Object.fromEntries(names.map((name) => [name, fields[name].schema])),
-      required: names.filter((name) => !optional.includes(name)),
+      required: names.filter((name) => !optional.some((each: keyof T) => each === name)),
     },
     write: (value) => {
       let json = '';

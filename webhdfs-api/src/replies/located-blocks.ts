@@ -9,6 +9,7 @@ import {
 } from '@rfs/protocol/messages';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import {
+  type JsonOf,
   jsonArray,
   jsonBoolean,
   jsonInteger,
@@ -19,57 +20,7 @@ import {
   withJsonRootKey,
 } from './json-serializer.js';
 
-interface BlockJson {
-  readonly blockId: number;
-  readonly blockPoolId: string;
-  readonly generationStamp: number;
-  readonly numBytes: number;
-}
-
-interface DatanodeJson {
-  readonly adminState: string;
-  readonly blockPoolUsed: number;
-  readonly cacheCapacity: number;
-  readonly cacheUsed: number;
-  readonly capacity: number;
-  readonly dfsUsed: number;
-  readonly hostName: string;
-  readonly infoPort: number;
-  readonly infoSecurePort: number;
-  readonly ipAddr: string;
-  readonly ipcPort: number;
-  readonly lastBlockReportMonotonic: number;
-  readonly lastBlockReportTime: number;
-  readonly lastUpdate: number;
-  readonly lastUpdateMonotonic: number;
-  readonly name: string;
-  readonly networkLocation: string;
-  readonly remaining: number;
-  readonly storageID: string;
-  readonly upgradeDomain: string | undefined;
-  readonly xceiverCount: number;
-  readonly xferPort: number;
-}
-
-interface LocatedBlockJson {
-  readonly block: BlockJson;
-  readonly blockToken: { readonly urlString: string };
-  readonly cachedLocations: readonly DatanodeJson[];
-  readonly isCorrupt: boolean;
-  readonly locations: readonly DatanodeJson[];
-  readonly startOffset: number;
-  readonly storageTypes: readonly string[];
-}
-
-interface LocatedBlocksJson {
-  readonly fileLength: number;
-  readonly isLastBlockComplete: boolean;
-  readonly isUnderConstruction: boolean;
-  readonly lastLocatedBlock: LocatedBlockJson | null;
-  readonly locatedBlocks: readonly LocatedBlockJson[];
-}
-
-const datanode = jsonObject<DatanodeJson>(
+const datanode = jsonObject(
   {
     adminState: jsonString,
     blockPoolUsed: jsonLong,
@@ -97,8 +48,8 @@ const datanode = jsonObject<DatanodeJson>(
   ['upgradeDomain'],
 );
 
-const locatedBlock = jsonObject<LocatedBlockJson>({
-  block: jsonObject<BlockJson>({
+const locatedBlock = jsonObject({
+  block: jsonObject({
     blockId: { ...jsonLong, write: idToText },
     blockPoolId: jsonString,
     generationStamp: jsonLong,
@@ -114,7 +65,7 @@ const locatedBlock = jsonObject<LocatedBlockJson>({
 
 export const locatedBlocksReply = withJsonRootKey(
   'LocatedBlocks',
-  jsonObject<LocatedBlocksJson>({
+  jsonObject({
     fileLength: jsonLong,
     isLastBlockComplete: jsonBoolean,
     isUnderConstruction: jsonBoolean,
@@ -123,24 +74,13 @@ export const locatedBlocksReply = withJsonRootKey(
   }),
 );
 
-interface BlockLocationJson {
-  readonly topologyPaths: readonly string[];
-  readonly corrupt: boolean;
-  readonly cachedHosts: readonly string[];
-  readonly names: readonly string[];
-  readonly offset: number;
-  readonly hosts: readonly string[];
-  readonly length: number;
-  readonly storageTypes: readonly string[];
-}
-
 /** The keys have the order of Apache's HashMap. */
 export const blockLocationsReply = withJsonRootKey(
   'BlockLocations',
   withJsonRootKey(
     'BlockLocation',
     jsonArray(
-      jsonObject<BlockLocationJson>({
+      jsonObject({
         topologyPaths: jsonArray(jsonString),
         corrupt: jsonBoolean,
         cachedHosts: jsonArray(jsonString),
@@ -154,7 +94,7 @@ export const blockLocationsReply = withJsonRootKey(
   ),
 );
 
-export function locatedBlocksJson(blocks: LocatedBlocksProto): LocatedBlocksJson {
+export function locatedBlocksJson(blocks: LocatedBlocksProto): JsonOf<typeof locatedBlocksReply> {
   return {
     fileLength: blocks.fileLength,
     isLastBlockComplete: blocks.isLastBlockComplete,
@@ -165,7 +105,7 @@ export function locatedBlocksJson(blocks: LocatedBlocksProto): LocatedBlocksJson
 }
 
 /** The same as DFSUtilClient.locatedBlocks2Locations. */
-export function blockLocationsJson({ blocks }: LocatedBlocksProto): BlockLocationJson[] {
+export function blockLocationsJson({ blocks }: LocatedBlocksProto): JsonOf<typeof blockLocationsReply> {
   return blocks.map((block) => {
     const names = block.locs.map(transferAddress);
     return {
@@ -181,7 +121,7 @@ export function blockLocationsJson({ blocks }: LocatedBlocksProto): BlockLocatio
   });
 }
 
-function locatedBlockJson(block: LocatedBlockProto): LocatedBlockJson {
+function locatedBlockJson(block: LocatedBlockProto): JsonOf<typeof locatedBlock> {
   return {
     block: blockJson(block.b),
     blockToken: { urlString: tokenUrlString(block.blockToken) },
@@ -193,11 +133,16 @@ function locatedBlockJson(block: LocatedBlockProto): LocatedBlockJson {
   };
 }
 
-function blockJson({ blockId, poolId, generationStamp, numBytes }: ExtendedBlockProto): BlockJson {
+function blockJson({
+  blockId,
+  poolId,
+  generationStamp,
+  numBytes,
+}: ExtendedBlockProto): JsonOf<typeof locatedBlock>['block'] {
   return { blockId, blockPoolId: poolId, generationStamp, numBytes: numBytes ?? 0 };
 }
 
-function datanodeJson(info: DatanodeInfoProto): DatanodeJson {
+function datanodeJson(info: DatanodeInfoProto): JsonOf<typeof datanode> {
   const { id } = info;
   return {
     adminState: nameIn(DatanodeInfoProto_AdminState, info.adminState ?? DatanodeInfoProto_AdminState.NORMAL),

@@ -5,8 +5,9 @@ import type {
   SnapshotListingProto,
   SnapshottableDirectoryListingProto,
 } from '@rfs/protocol/messages';
-import { type FileStatusJson, fileStatusJson, fileStatusSerializer } from './file-status.js';
+import { fileStatusJson, fileStatusSerializer } from './file-status.js';
 import {
+  type JsonOf,
   jsonArray,
   jsonBoolean,
   jsonEnum,
@@ -20,27 +21,14 @@ import {
 
 const CHANGE_TYPES = { M: 'MODIFY', '+': 'CREATE', '-': 'DELETE', R: 'RENAME' } as const;
 
-interface DiffEntry {
-  readonly sourcePath: string;
-  readonly targetPath: string | undefined;
-  readonly type: (typeof CHANGE_TYPES)[keyof typeof CHANGE_TYPES];
-}
-
-interface SnapshotDiff {
-  readonly diffList: readonly DiffEntry[];
-  readonly fromSnapshot: string;
-  readonly snapshotRoot: string;
-  readonly toSnapshot: string;
-}
-
-const diffEntry = jsonObject<DiffEntry>(
+const diffEntry = jsonObject(
   { sourcePath: jsonString, targetPath: jsonString, type: jsonEnum('CREATE', 'MODIFY', 'DELETE', 'RENAME') },
   ['targetPath'],
 );
 
 export const snapshotDiffReply = withJsonRootKey(
   'SnapshotDiffReport',
-  jsonObject<SnapshotDiff>({
+  jsonObject({
     diffList: jsonArray(diffEntry),
     fromSnapshot: jsonString,
     snapshotRoot: jsonString,
@@ -49,7 +37,7 @@ export const snapshotDiffReply = withJsonRootKey(
 );
 
 /** JsonUtil.toJsonMap(SnapshotDiffReport) */
-export function snapshotDiffJson(report: SnapshotDiffReportProto): SnapshotDiff {
+export function snapshotDiffJson(report: SnapshotDiffReportProto): JsonOf<typeof snapshotDiffReply> {
   const { fromSnapshot, snapshotRoot, toSnapshot } = report;
   const diffList = report.diffReportEntries.map(({ fullpath, targetPath, modificationLabel }) => ({
     sourcePath: textOf(fullpath),
@@ -59,25 +47,8 @@ export function snapshotDiffJson(report: SnapshotDiffReportProto): SnapshotDiff 
   return { diffList, fromSnapshot, snapshotRoot, toSnapshot };
 }
 
-interface PageEntry {
-  readonly dirId: number;
-  readonly fileId: number;
-  readonly isReference: boolean;
-  readonly sourcePath: string;
-  readonly targetPath: string | undefined;
-}
-
-interface SnapshotDiffPage {
-  readonly createList: readonly PageEntry[];
-  readonly deleteList: readonly PageEntry[];
-  readonly isFromEarlier: boolean;
-  readonly lastIndex: number;
-  readonly lastPath: string;
-  readonly modifyList: readonly PageEntry[];
-}
-
 const pageEntries = jsonArray(
-  jsonObject<PageEntry>(
+  jsonObject(
     { dirId: jsonLong, fileId: jsonLong, isReference: jsonBoolean, sourcePath: jsonString, targetPath: jsonString },
     ['targetPath'],
   ),
@@ -85,7 +56,7 @@ const pageEntries = jsonArray(
 
 export const snapshotDiffPageReply = withJsonRootKey(
   'SnapshotDiffReportListing',
-  jsonObject<SnapshotDiffPage>({
+  jsonObject({
     createList: pageEntries,
     deleteList: pageEntries,
     isFromEarlier: jsonBoolean,
@@ -96,7 +67,7 @@ export const snapshotDiffPageReply = withJsonRootKey(
 );
 
 /** JsonUtil.toJsonMap(SnapshotDiffReportListing) */
-export function snapshotDiffPageJson(page: SnapshotDiffReportListingProto): SnapshotDiffPage {
+export function snapshotDiffPageJson(page: SnapshotDiffReportListingProto): JsonOf<typeof snapshotDiffPageReply> {
   return {
     createList: page.createdEntries.map(pageEntryJson),
     deleteList: page.deletedEntries.map(pageEntryJson),
@@ -107,23 +78,16 @@ export function snapshotDiffPageJson(page: SnapshotDiffReportListingProto): Snap
   };
 }
 
-function pageEntryJson(entry: SnapshotDiffReportListingEntryProto): PageEntry {
+function pageEntryJson(entry: SnapshotDiffReportListingEntryProto): JsonOf<typeof pageEntries>[number] {
   const { dirId, fileId = 0, isReference, fullpath, targetPath } = entry;
   return { dirId, fileId, isReference, sourcePath: textOf(fullpath), targetPath: targetPath && textOf(targetPath) };
-}
-
-interface SnapshottableDirectory {
-  readonly dirStatus: FileStatusJson;
-  readonly parentFullPath: string;
-  readonly snapshotNumber: number;
-  readonly snapshotQuota: number;
 }
 
 export const snapshottableDirectoriesReply = withJsonRootKey(
   'SnapshottableDirectoryList',
   jsonNullable(
     jsonArray(
-      jsonObject<SnapshottableDirectory>({
+      jsonObject({
         dirStatus: fileStatusSerializer,
         parentFullPath: jsonString,
         snapshotNumber: jsonInteger,
@@ -136,7 +100,7 @@ export const snapshottableDirectoriesReply = withJsonRootKey(
 /** JsonUtil.toJsonMap(SnapshottableDirectoryStatus); null when no directory may have snapshots. */
 export function snapshottableDirectoriesJson(
   list: SnapshottableDirectoryListingProto | undefined,
-): readonly SnapshottableDirectory[] | null {
+): JsonOf<typeof snapshottableDirectoriesReply> {
   if (list === undefined) return null;
   return list.snapshottableDirListing.map((directory) => ({
     dirStatus: fileStatusJson(directory.dirStatus),
@@ -146,17 +110,10 @@ export function snapshottableDirectoriesJson(
   }));
 }
 
-interface SnapshotJson {
-  readonly deletionStatus: 'DELETED' | 'ACTIVE';
-  readonly dirStatus: FileStatusJson;
-  readonly fullPath: string;
-  readonly snapshotID: number;
-}
-
 export const snapshotsReply = withJsonRootKey(
   'SnapshotList',
   jsonArray(
-    jsonObject<SnapshotJson>({
+    jsonObject({
       deletionStatus: jsonEnum('DELETED', 'ACTIVE'),
       dirStatus: fileStatusSerializer,
       fullPath: jsonString,
@@ -166,7 +123,7 @@ export const snapshotsReply = withJsonRootKey(
 );
 
 /** JsonUtil.toJsonMap(SnapshotStatus) */
-export function snapshotsJson(list: SnapshotListingProto | undefined): readonly SnapshotJson[] {
+export function snapshotsJson(list: SnapshotListingProto | undefined): JsonOf<typeof snapshotsReply> {
   return (list?.snapshotListing ?? []).map(({ dirStatus, isDeleted, parent_fullpath, snapshotID }) => {
     const parent = textOf(parent_fullpath);
     return {

@@ -1,5 +1,6 @@
 import { type BlockStoragePolicyProto, StorageTypeProto, storageTypeName } from '@rfs/protocol/messages';
 import {
+  type JsonOf,
   jsonArray,
   jsonBoolean,
   jsonEnum,
@@ -11,19 +12,10 @@ import {
 
 type TypeName = keyof typeof StorageTypeProto;
 
-/** The fields of JsonUtil.toJsonMap(BlockStoragePolicy). */
-interface StoragePolicyJson {
-  readonly copyOnCreateFile: boolean;
-  readonly creationFallbacks: readonly TypeName[];
-  readonly id: number;
-  readonly name: string;
-  readonly replicationFallbacks: readonly TypeName[];
-  readonly storageTypes: readonly TypeName[];
-}
-
 const types = jsonArray(jsonEnum(...(Object.keys(StorageTypeProto) as TypeName[])));
 
-const policy = jsonObject<StoragePolicyJson>({
+/** The fields of JsonUtil.toJsonMap(BlockStoragePolicy). */
+const policy = jsonObject({
   copyOnCreateFile: jsonBoolean,
   creationFallbacks: types,
   id: jsonInteger,
@@ -41,7 +33,7 @@ export const storagePoliciesReply = withJsonRootKey(
 /** The only storage policy with copyOnCreateFile set. The protobuf message does not carry that flag. */
 const COPIED = 'LAZY_PERSIST';
 
-export function storagePolicyJson(message: BlockStoragePolicyProto): StoragePolicyJson {
+export function storagePolicyJson(message: BlockStoragePolicyProto): JsonOf<typeof policy> {
   const named = (given: { readonly storageTypes: readonly StorageTypeProto[] } | undefined): TypeName[] =>
     (given?.storageTypes ?? []).map((type) => storageTypeName(type) as TypeName);
   return {

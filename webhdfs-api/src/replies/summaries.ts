@@ -7,6 +7,7 @@ import {
   type StorageTypeQuotaInfosProto,
 } from '@rfs/protocol/messages';
 import {
+  type JsonOf,
   jsonBoolean,
   jsonInteger,
   jsonLong,
@@ -16,31 +17,12 @@ import {
   withJsonRootKey,
 } from './json-serializer.js';
 
-interface TypeQuota {
-  readonly consumed: number;
-  readonly quota: number;
-}
-
-const typeQuota = jsonMap(jsonObject<TypeQuota>({ consumed: jsonLong, quota: jsonLong }));
-
-interface ContentSummaryJson {
-  readonly directoryCount: number;
-  readonly ecPolicy: string;
-  readonly fileCount: number;
-  readonly length: number;
-  readonly quota: number;
-  readonly snapshotDirectoryCount: number;
-  readonly snapshotFileCount: number;
-  readonly snapshotLength: number;
-  readonly snapshotSpaceConsumed: number;
-  readonly spaceConsumed: number;
-  readonly spaceQuota: number;
-  readonly typeQuota: ReadonlyMap<string, TypeQuota>;
-}
+const quotaOfType = jsonObject({ consumed: jsonLong, quota: jsonLong });
+const typeQuota = jsonMap(quotaOfType);
 
 export const contentSummaryReply = withJsonRootKey(
   'ContentSummary',
-  jsonObject<ContentSummaryJson>({
+  jsonObject({
     directoryCount: jsonLong,
     ecPolicy: jsonString,
     fileCount: jsonLong,
@@ -56,17 +38,9 @@ export const contentSummaryReply = withJsonRootKey(
   }),
 );
 
-interface QuotaUsageJson {
-  readonly fileAndDirectoryCount: number;
-  readonly quota: number;
-  readonly spaceConsumed: number;
-  readonly spaceQuota: number;
-  readonly typeQuota: ReadonlyMap<string, TypeQuota>;
-}
-
 export const quotaUsageReply = withJsonRootKey(
   'QuotaUsage',
-  jsonObject<QuotaUsageJson>({
+  jsonObject({
     fileAndDirectoryCount: jsonLong,
     quota: jsonLong,
     spaceConsumed: jsonLong,
@@ -75,23 +49,10 @@ export const quotaUsageReply = withJsonRootKey(
   }),
 );
 
-interface ServerDefaultsJson {
-  readonly replication: number;
-  readonly encryptDataTransfer: boolean;
-  readonly defaultStoragePolicyId: number;
-  readonly writePacketSize: number;
-  readonly fileBufferSize: number;
-  readonly checksumType: number;
-  readonly trashInterval: number;
-  readonly keyProviderUri: string;
-  readonly blockSize: number;
-  readonly bytesPerChecksum: number;
-}
-
 /** The keys have the order of Apache's HashMap. */
 export const serverDefaultsReply = withJsonRootKey(
   'FsServerDefaults',
-  jsonObject<ServerDefaultsJson>({
+  jsonObject({
     replication: jsonInteger,
     encryptDataTransfer: jsonBoolean,
     defaultStoragePolicyId: jsonInteger,
@@ -105,22 +66,16 @@ export const serverDefaultsReply = withJsonRootKey(
   }),
 );
 
-interface FsStatusJson {
-  readonly used: number;
-  readonly remaining: number;
-  readonly capacity: number;
-}
-
 /** The keys have the order of Apache's HashMap. */
 export const fsStatusReply = withJsonRootKey(
   'FsStatus',
-  jsonObject<FsStatusJson>({ used: jsonLong, remaining: jsonLong, capacity: jsonLong }),
+  jsonObject({ used: jsonLong, remaining: jsonLong, capacity: jsonLong }),
 );
 
 /** The id of HOT in BlockStoragePolicySuite. It is returned when a server has no default policy. */
 const HOT_POLICY = 7;
 
-export function contentSummaryJson(summary: ContentSummaryProto): ContentSummaryJson {
+export function contentSummaryJson(summary: ContentSummaryProto): JsonOf<typeof contentSummaryReply> {
   return {
     directoryCount: summary.directoryCount,
     ecPolicy: summary.erasureCodingPolicy ?? '',
@@ -137,12 +92,12 @@ export function contentSummaryJson(summary: ContentSummaryProto): ContentSummary
   };
 }
 
-export function quotaUsageJson(usage: QuotaUsageProto): QuotaUsageJson {
+export function quotaUsageJson(usage: QuotaUsageProto): JsonOf<typeof quotaUsageReply> {
   const { fileAndDirectoryCount, quota, spaceConsumed, spaceQuota } = usage;
   return { fileAndDirectoryCount, quota, spaceConsumed, spaceQuota, typeQuota: typeQuotas(usage.typeQuotaInfos) };
 }
 
-export function serverDefaultsJson(defaults: FsServerDefaultsProto): ServerDefaultsJson {
+export function serverDefaultsJson(defaults: FsServerDefaultsProto): JsonOf<typeof serverDefaultsReply> {
   return {
     replication: defaults.replication,
     encryptDataTransfer: defaults.encryptDataTransfer ?? false,
@@ -157,13 +112,13 @@ export function serverDefaultsJson(defaults: FsServerDefaultsProto): ServerDefau
   };
 }
 
-export function fsStatusJson({ used, remaining, capacity }: GetFsStatsResponseProto): FsStatusJson {
+export function fsStatusJson({ used, remaining, capacity }: GetFsStatsResponseProto): JsonOf<typeof fsStatusReply> {
   return { used, remaining, capacity };
 }
 
 /** The storage types that have a quota, by name, in alphabetical order as in a TreeMap. */
-function typeQuotas(infos: StorageTypeQuotaInfosProto | undefined): ReadonlyMap<string, TypeQuota> {
-  const found: [string, TypeQuota][] = [];
+function typeQuotas(infos: StorageTypeQuotaInfosProto | undefined): JsonOf<typeof typeQuota> {
+  const found: [string, JsonOf<typeof quotaOfType>][] = [];
   for (const { type, quota, consumed } of infos?.typeQuotaInfo ?? []) {
     const name = Object.entries(StorageTypeProto).find(([, value]) => value === type)?.[0];
     if (name !== undefined && quota < 2 ** 63 && quota >= 0) found.push([name, { consumed, quota }]);

@@ -1,5 +1,6 @@
 import { HdfsFileStatusProto_FileType as FileType, type HdfsFileStatusProto } from '@rfs/protocol/messages';
 import {
+  type JsonOf,
   jsonArray,
   jsonBoolean,
   jsonInteger,
@@ -11,20 +12,7 @@ import {
 } from './json-serializer.js';
 
 /** The fields of JsonUtil.toJsonMap(FileStatus). */
-export interface TrashRootJson {
-  readonly blocksize: number;
-  readonly owner: string;
-  readonly path: string;
-  readonly length: number;
-  readonly permission: string;
-  readonly modification_time: number;
-  readonly isdir: boolean;
-  readonly block_replication: number;
-  readonly access_time: number;
-  readonly group: string;
-}
-
-const trashRoot = jsonObject<TrashRootJson>({
+const trashRoot = jsonObject({
   blocksize: jsonLong,
   owner: jsonString,
   path: jsonString,
@@ -36,6 +24,7 @@ const trashRoot = jsonObject<TrashRootJson>({
   access_time: jsonLong,
   group: jsonString,
 });
+export type TrashRootJson = JsonOf<typeof trashRoot>;
 
 /** `null` when there is no trash. */
 export const trashRootsReply = withJsonRootKey('Paths', jsonNullable(jsonArray(trashRoot)));

@@ -2,15 +2,9 @@ import { JSON_CONTENT_TYPE, jsonHeaders, sendText } from '../../http/index.js';
 import { jsonInteger, jsonObject, jsonString, withJsonRootKey } from '../../replies/index.js';
 import type { DataOperation } from '../operation.js';
 
-interface FileChecksumJson {
-  readonly algorithm: string;
-  readonly bytes: string;
-  readonly length: number;
-}
-
 const checksumReply = withJsonRootKey(
   'FileChecksum',
-  jsonObject<FileChecksumJson>({ algorithm: jsonString, bytes: jsonString, length: jsonInteger }),
+  jsonObject({ algorithm: jsonString, bytes: jsonString, length: jsonInteger }),
 );
 
 /** An MD5MD5CRC32FileChecksum has 28 bytes, but Apache prints all 32 bytes of its buffer. */
