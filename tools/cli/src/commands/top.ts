@@ -1,4 +1,5 @@
 import { fetchConsoleApiJson } from '@rfs/client/http';
+import type { TopActivityReport } from '@rfs/namenode/endpoints';
 import yargs from 'yargs';
 import type { Command } from '../contract/index.js';
 import { takeGenericOptions } from '../hadoop/index.js';
@@ -10,21 +11,6 @@ const USAGE = `$0 [options]
 
 Shows the busiest users, jobs, operations and directories of all namenodes. Under load the numbers are sampled.
 "rfs throttle" limits a user's request rate.`;
-
-interface Counted {
-  readonly name: string;
-  readonly count: number;
-}
-
-/** The response of `GET /api/v1/busiest`. */
-interface Busiest {
-  readonly users: readonly (Counted & { readonly operations: readonly Counted[] })[];
-  readonly jobs: readonly Counted[];
-  readonly operations: readonly Counted[];
-  readonly directories: readonly { readonly path: string; readonly count: number }[];
-  readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];
-  readonly unreachable: readonly string[];
-}
 
 /** `rfs top`: shows the busiest users, operations, jobs and directories of the last minutes. */
 export const topCommand: Command = {
@@ -46,7 +32,7 @@ export const topCommand: Command = {
       if (typeof found === 'number') return found;
       if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
       const { web } = new DfsAdminClient(generic, context);
-      const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as Busiest;
+      const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as TopActivityReport;
       terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : textOf(busiest));
       for (const address of busiest.unreachable) {
         terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
@@ -58,7 +44,7 @@ export const topCommand: Command = {
   },
 };
 
-function textOf({ users, jobs, operations, directories, throttles }: Busiest): string {
+function textOf({ users, jobs, operations, directories, throttles }: TopActivityReport): string {
   const rateOf = (name: string) => throttles.find(({ user }) => user === name)?.callsPerSecond;
   const tables = [
     [

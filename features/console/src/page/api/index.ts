@@ -2,14 +2,6 @@ export { actingUserName, switchUser } from './acting-user.js';
 export { fetchDryRunWarnings, getJson, openNamespaceEventStream, postJson } from './console-api.js';
 export { currentUser, superuserRequiredReason, watchCurrentUser } from './current-user.js';
 export { errorMessageOf, Refusal } from './failure.js';
-export type {
-  FederationAdvice,
-  FederationStatus,
-  MountPointOwner,
-  NameserviceMember,
-  NameserviceStatus,
-  SubtreeMove,
-} from './federation.js';
 export {
   datanodeChangeCounter,
   isFederated,
@@ -27,11 +19,16 @@ export type {
   DatanodeVolume,
   DirectorySpaceUsage,
   EffectiveSetting,
+  FederationAdvice,
+  FederationStatus,
   FileHealthProblem,
   MetricName,
   MetricsHistory,
   MetricsSample,
+  MountPointOwner,
   NamenodeStatus,
+  NameserviceMember,
+  NameserviceStatus,
   NodeDetails,
   ProblemCause,
   ProblemReport,
@@ -40,6 +37,7 @@ export type {
   RemediationAdvice,
   Severity,
   StatusMessage,
+  SubtreeMove,
   TimelineEvent,
   TopActivityReport,
   UnlistedEntryTotals,

@@ -1,3 +1,4 @@
+import type { OpenFilesReport } from '@rfs/namenode/admin';
 import { useState } from 'preact/hooks';
 import { actingUserName, getJson } from '../api/index.js';
 import {
@@ -45,15 +46,10 @@ export function ChangesPage() {
   );
 }
 
-interface OpenFilesAnswer {
-  readonly files: readonly { readonly path: string; readonly client: string | null; readonly machine: string | null }[];
-  readonly complete: boolean;
-}
-
 function OpenFiles({ path }: { readonly path: string }) {
   const ticks = useRefreshTick(READ_EVERY_MS);
   const { value, failure } = useRequest(
-    () => getJson<OpenFilesAnswer>(`/open-files?${new URLSearchParams({ path })}`),
+    () => getJson<OpenFilesReport>(`/open-files?${new URLSearchParams({ path })}`),
     [path, ticks],
   );
   const files = value?.files ?? [];

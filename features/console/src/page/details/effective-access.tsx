@@ -1,19 +1,20 @@
+import type { UserAccessExplanation } from '@rfs/namenode/admin';
 import { useState } from 'preact/hooks';
 import { currentUser, getJson, superuserRequiredReason } from '../api/index.js';
 import { CollapsibleSection, InlineSaveForm } from '../shared/index.js';
 import type { DetailsSectionProps } from './props.js';
 
-interface Explained {
-  readonly actions: readonly { readonly action: string; readonly allowed: boolean; readonly reason: string }[];
-}
-
 /** What a user may do at the path, and which policy, ACL or mode decides. */
 export function EffectiveAccessSection({ path }: DetailsSectionProps) {
   const [named, setNamed] = useState<string>();
-  const [answer, setAnswer] = useState<Explained & { readonly path: string; readonly user: string }>();
+  const [answer, setAnswer] = useState<UserAccessExplanation & { readonly path: string; readonly user: string }>();
   const user = named ?? currentUser.value?.user ?? '';
   const check = async () => {
-    setAnswer({ ...(await getJson<Explained>(`/access?${new URLSearchParams({ user, path })}`)), path, user });
+    setAnswer({
+      ...(await getJson<UserAccessExplanation>(`/access?${new URLSearchParams({ user, path })}`)),
+      path,
+      user,
+    });
   };
   return (
     <CollapsibleSection title="Effective permissions" summary="">

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import type { DeletedEntryJson } from '../../server/routes/undelete.js';
 import { getJson, liveOverview, postJson } from '../api/index.js';
 import {
   baseName,
@@ -15,19 +16,8 @@ import {
 } from '../shared/index.js';
 import type { DetailsSectionProps } from './props.js';
 
-interface Entry {
-  readonly id: number;
-  readonly path: string;
-  readonly isDirectory: boolean;
-  readonly lengthBytes: number | null;
-  readonly user: string;
-  readonly deletedMs: number;
-  readonly remainingMs: number;
-  readonly isReplaced: boolean;
-}
-
 interface Page {
-  readonly entries: readonly Entry[];
+  readonly entries: readonly DeletedEntryJson[];
   readonly nextAfter: string | null;
 }
 
@@ -78,14 +68,14 @@ export function UndeleteSection({ path, status, refusals, changed }: DetailsSect
   );
 }
 
-function factsOf({ isReplaced, user, deletedMs, lengthBytes, remainingMs }: Entry): string {
+function factsOf({ isReplaced, user, deletedMs, lengthBytes, remainingMs }: DeletedEntryJson): string {
   const size = lengthBytes === null ? '' : `${formatBytes(lengthBytes)}, `;
   return `${isReplaced ? 'Replaced' : 'Deleted'} by ${user}, ${formatDateTime(deletedMs)}. ${size}${formatDuration(remainingMs)} left`;
 }
 
 interface UndeleteProps {
   readonly directory: string;
-  readonly entry: Entry;
+  readonly entry: DeletedEntryJson;
   readonly changed: () => void;
 }
 

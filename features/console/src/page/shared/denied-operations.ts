@@ -1,3 +1,4 @@
+import type { PathAccessRights } from '@rfs/namenode/admin';
 import { currentUser, type FileStatus, getFileStatus, getJson, superuserRequiredReason } from '../api/index.js';
 import { isInSnapshot } from './paths.js';
 import { useRequest } from './use-request.js';
@@ -15,13 +16,6 @@ export interface DeniedOperations {
   readonly setQuota?: string | undefined;
   /** To delete, rename or move entries of a directory. */
   remove(entries: readonly FileStatus[]): string | undefined;
-}
-
-interface Rights {
-  readonly read: boolean;
-  readonly write: boolean;
-  readonly execute: boolean;
-  readonly ownersSetQuota: boolean;
 }
 
 const STICKY = 0o1000;
@@ -46,7 +40,7 @@ export function useDeniedOperations(path: string, version: unknown): DeniedOpera
     if (isInSnapshot(path)) return IN_SNAPSHOT;
     if (now === undefined || now.superuser) return NONE;
     const [rights, status] = await Promise.all([
-      getJson<Rights>(`/rights?${new URLSearchParams({ path })}`),
+      getJson<PathAccessRights>(`/rights?${new URLSearchParams({ path })}`),
       getFileStatus(path),
     ]);
     return refusalsOf(path, status, rights, now.user);
@@ -54,7 +48,7 @@ export function useDeniedOperations(path: string, version: unknown): DeniedOpera
   return value;
 }
 
-function refusalsOf(path: string, status: FileStatus, rights: Rights, user: string): DeniedOperations {
+function refusalsOf(path: string, status: FileStatus, rights: PathAccessRights, user: string): DeniedOperations {
   const unless = (allowed: boolean, what: string) => (allowed ? undefined : `${what} You are ${user}.`);
   const isOwner = status.owner === user;
   const create = unless(rights.write && rights.execute, `You do not have write permission on ${path}.`);

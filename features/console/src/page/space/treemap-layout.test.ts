@@ -8,7 +8,8 @@ const NONE: UnlistedEntryTotals = { count: 0, lengthBytes: 0, spaceBytes: 0, fil
 function child(name: string, spaceBytes: number, children?: readonly ChildSpaceUsage[]): ChildSpaceUsage {
   const sums = { lengthBytes: spaceBytes, spaceBytes, files: 1, directories: 0 };
   const kind = children === undefined ? 'file' : 'directory';
-  return { ...sums, name, kind, owner: 'alice', modifiedMs: 0, ...(children && { children, rest: NONE }) };
+  const attributes = { owner: 'alice', group: 'data', modifiedMs: 0, partial: false, quota: null };
+  return { ...sums, ...attributes, name, kind, ...(children && { children, rest: NONE }) };
 }
 
 test('treemap areas are proportional to size, and children lie within their directory', () => {

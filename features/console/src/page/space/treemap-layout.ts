@@ -74,7 +74,7 @@ export function layOutTreemap(
 
 /** The usage of a child, or of the unlisted entries. */
 export function treemapWeightOf(
-  of: Pick<UnlistedEntryTotals, 'spaceBytes' | 'files' | 'directories'>,
+  of: Pick<ChildSpaceUsage, 'spaceBytes' | 'files' | 'directories'>,
   by: TreemapMetric,
 ): number {
   return by === 'bytes' ? (of.spaceBytes ?? 0) : (of.files ?? 0) + (of.directories ?? 0);

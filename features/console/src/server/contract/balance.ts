@@ -17,6 +17,7 @@ export const balancerStatusSchema = Type.Object({
   running: booleanSchema,
   startedMs: nullableSchema(countSchema),
   endedMs: nullableSchema(countSchema),
+  /** Percent by which a datanode may differ from the average. */
   threshold: numberSchema,
   movedBytes: countSchema,
   leftBytes: nullableSchema(countSchema),

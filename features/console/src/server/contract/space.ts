@@ -28,9 +28,11 @@ const plain = {
   name: stringSchema,
   kind: enumSchema(['directory', 'file', 'symlink']),
   lengthBytes: nullableSchema(countSchema),
+  /** Includes all replicas. */
   spaceBytes: nullableSchema(countSchema),
   files: nullableSchema(countSchema),
   directories: nullableSchema(countSchema),
+  /** True when the sums leave out directories that the user may not read. */
   partial: booleanSchema,
   owner: stringSchema,
   group: stringSchema,
@@ -65,13 +67,5 @@ export const spaceUsageSchema = Type.Object({
   rest: Type.Optional(rest),
 });
 export const quotaListSchema = Type.Object({
-  quotas: arraySchema(
-    Type.Object({
-      path: stringSchema,
-      names: nullableSchema(countSchema),
-      namesUsed: countSchema,
-      spaceBytes: nullableSchema(countSchema),
-      spaceUsedBytes: countSchema,
-    }),
-  ),
+  quotas: arraySchema(Type.Object({ path: stringSchema, ...quota.properties })),
 });

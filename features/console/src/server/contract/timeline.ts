@@ -17,6 +17,7 @@ const event = Type.Object({
   level: severitySchema,
   text: stringSchema,
   node: nullableSchema(stringSchema),
+  /** The operator who did it. */
   user: nullableSchema(stringSchema),
   subject: nullableSchema(stringSchema),
   state: nullableSchema(stringSchema),

@@ -15,7 +15,7 @@ import {
 } from '@rfs/namenode/endpoints';
 import { HdfsFileStatusProto_FileType as FileType } from '@rfs/protocol/messages';
 import type { ClientService } from '@rfs/protocol/service';
-import { Type } from '@sinclair/typebox';
+import { type Static, Type } from '@sinclair/typebox';
 
 const deleted = Type.Object({
   id: countSchema,
@@ -27,6 +27,7 @@ const deleted = Type.Object({
   remainingMs: countSchema,
   isReplaced: booleanSchema,
 });
+export type DeletedEntryJson = Static<typeof deleted>;
 
 /** Routes for undelete. The underlying calls check permissions and resolve the nameservice. */
 export function undeleteRoutes(service: ClientService): readonly ApiRoute[] {

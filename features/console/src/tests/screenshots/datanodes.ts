@@ -56,6 +56,7 @@ function healthy(index: number, nowMs: number, next: () => number): DatanodeStat
     transfers: Math.round(40 * next()),
     bytesReadPerSecond: 380e6 * next(),
     bytesWrittenPerSecond: 120e6 * next(),
+    stopping: false,
     full: false,
     failedVolumes: 0,
     failedDirectories: [],

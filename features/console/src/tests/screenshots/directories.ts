@@ -25,6 +25,7 @@ const DIRECTORIES: readonly (readonly [string, string, number])[] = [
 
 const FILE_BYTES = 380e6;
 const COPIES = 3;
+const DIRECTORY = { kind: 'directory', owner: 'hdfs', group: 'data', partial: false, quota: null } as const;
 
 /** Mock space usage of a directory. */
 export function mockSpaceUsage(path: string, usedBytes: number, nowMs: number): DirectorySpaceUsage {
@@ -35,24 +36,21 @@ export function mockSpaceUsage(path: string, usedBytes: number, nowMs: number): 
   const total = children.reduce((sum, { spaceBytes }) => sum + (spaceBytes ?? 0), 0);
   return {
     ...sumsOf(total),
+    ...DIRECTORY,
     path,
-    kind: 'directory',
-    quota: null,
+    name: path.slice(path.lastIndexOf('/') + 1),
+    modifiedMs: nowMs,
     children: children.sort((a, b) => (b.spaceBytes ?? 0) - (a.spaceBytes ?? 0)),
     rest: { ...sumsOf(0), count: 0 },
   };
 }
 
 function childAt(path: string, usedBytes: number, nowMs: number): ChildSpaceUsage {
-  const name = path.slice(path.lastIndexOf('/') + 1);
   const own = DIRECTORIES.find(([directory]) => directory === path);
   const modifiedMs = nowMs - (path.length ** 3 % 500) * DAY_MS;
-  if (own !== undefined) {
-    return { ...sumsOf(own[2] * usedBytes), name, kind: 'directory', owner: own[1], modifiedMs };
-  }
-  const { children, rest, lengthBytes, spaceBytes, files, directories } = mockSpaceUsage(path, usedBytes, nowMs);
-  const sums = { lengthBytes, spaceBytes, files, directories };
-  return { ...sums, name, kind: 'directory', owner: 'hdfs', modifiedMs, children, rest };
+  const usage = { ...mockSpaceUsage(path, usedBytes, nowMs), modifiedMs };
+  if (own === undefined) return usage;
+  return { ...sumsOf(own[2] * usedBytes), ...DIRECTORY, name: usage.name, owner: own[1], modifiedMs };
 }
 
 function sumsOf(spaceBytes: number) {

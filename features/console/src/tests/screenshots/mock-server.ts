@@ -154,7 +154,10 @@ function busiestOf(nodes: number): TopActivityReport {
   return {
     ...usual,
     jobs: counted(['application_1795263000000_0412', 'application_1795263000000_0398', 'nightly-export']),
-    users: counted(['etl', 'research', 'flume', 'alice', 'finance', 'bob']),
+    users: counted(['etl', 'research', 'flume', 'alice', 'finance', 'bob']).map((user) => ({
+      ...user,
+      operations: [],
+    })),
     operations: counted(['getFileInfo', 'getBlockLocations', 'getListing', 'addBlock', 'complete', 'rename']),
     directories: counted(['/warehouse/orders', '/logs/web', '/warehouse/clicks', '/tmp/spark', '/models/ranking']).map(
       ({ name, count }) => ({ path: name, count }),

@@ -18,6 +18,8 @@ export function mockTimelineEvents(nodes: readonly DatanodeStatus[], nowMs: numb
     text,
     node: null,
     user: null,
+    subject: null,
+    state: null,
     ...more,
   });
   const deaths = nodes
@@ -45,11 +47,13 @@ export function mockProblemReport({
     .filter(({ advice }) => advice !== null)
     .map((sentence) => ({ ...sentence, blocks, files: Math.round(blocks / 1.2), unreadableFiles: 0 }));
   const problems = Array.from({ length: blocks === 0 ? 0 : 12 }, (_value, index) => ({
-    kind: 'under-replicated',
+    kind: 'under-replicated' as const,
     cause: 'datanode-dead',
     level: 'healing' as const,
     path: `/warehouse/orders/day=2026-12-${String(index + 1).padStart(2, '0')}/part-00017.snappy.parquet`,
     happened: '2 of 3 replicas are known.',
+    block: `blk_${2 ** 30 + index}`,
+    next: 'A new replica is being made.',
   }));
   return { causes, causesComplete: true, problems };
 }

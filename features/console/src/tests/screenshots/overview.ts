@@ -29,7 +29,12 @@ export function mockOverview(nodes: readonly DatanodeStatus[], nowMs: number): C
     nameservice: nodes.length > 100 ? 'ns1' : null,
     state: stateOf(nodes, dead, toCopy),
     blocksKnown: true,
-    tolerance: { text: 'Failures that the cluster can tolerate now: 1 namenode, 1 datanode, 1 rack.' },
+    tolerance: {
+      namenodes: 1,
+      datanodes: 1,
+      racks: 1,
+      text: 'Failures that the cluster can tolerate now: 1 namenode, 1 datanode, 1 rack.',
+    },
     healing:
       toCopy === 0 ? null : { remainingBytes: toCopy * 2 ** 27, bytesPerSecond: 5 * 2 ** 27, remainingMs: 240_000 },
     namenodes: ['namenode1', 'namenode2', 'namenode3'].map((name, index) => member(name, index, nowMs)),
@@ -76,7 +81,7 @@ function stateOf(
 ): ClusterOverview['state'] {
   if (nodes.length === 0) {
     const text = 'No datanode has registered yet. At least one is required to store blocks.';
-    const next = { text: 'See how to start a datanode', page: 'datanodes', request: null };
+    const next = { text: 'See how to start a datanode', page: 'datanodes', request: null } as const;
     return {
       level: 'warning',
       text,

@@ -21,12 +21,14 @@ const volume = Type.Object({
 });
 
 const datanode = Type.Object({
+  /** The address and port, which identify the datanode in API actions. */
   name: stringSchema,
   id: stringSchema,
   hostName: stringSchema,
   url: stringSchema,
   rack: stringSchema,
   version: stringSchema,
+  /** `stale`: its heartbeat is late. */
   state: enumSchema(['live', 'stale', 'dead']),
   admin: enumSchema(['in-service', 'decommissioning', 'decommissioned', 'entering-maintenance', 'in-maintenance']),
   lastContactAtMs: countSchema,
@@ -43,7 +45,9 @@ const datanode = Type.Object({
   bytesWrittenPerSecond: nullableSchema(numberSchema),
   failedVolumes: countSchema,
   failedDirectories: arraySchema(stringSchema),
+  /** Only in the response for a single datanode. */
   volumes: Type.Optional(arraySchema(volume)),
+  /** Why it is called slow, in a sentence. */
   slow: nullableSchema(stringSchema),
   leavingServiceStatus: nullableSchema(
     Type.Object({

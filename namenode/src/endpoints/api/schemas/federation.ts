@@ -21,7 +21,7 @@ const member = Type.Object({
   role: enumSchema(['leader', 'follower', 'journal', 'reader', 'learner', 'unknown']),
   url: nullableSchema(stringSchema),
   deadMs: nullableSchema(countSchema),
-  /** The utilization of the member's main thread. */
+  /** The utilization of the member's main thread, from 0 to 1. */
   cpu: nullableSchema(numberSchema),
 });
 
@@ -66,6 +66,7 @@ export const federationStatusSchema = Type.Object({
   problem: nullableSchema(stringSchema),
   /** True only for a superuser. If false, all fields that contain a path are omitted. */
   hasPaths: booleanSchema,
+  /** The first is the root group. */
   nameservices: arraySchema(nameservice),
   mountPoints: arraySchema(Type.Object({ path: stringSchema, owners: owningNameservicesSchema })),
   moves: arraySchema(move),

@@ -5,6 +5,7 @@ import { arraySchema, booleanSchema, countSchema, enumSchema, stringSchema } fro
 
 const problem = Type.Object({
   kind: enumSchema(HEALTH_PROBLEM_KINDS),
+  /** The kind of its cause. */
   cause: stringSchema,
   level: severitySchema,
   path: stringSchema,
@@ -51,3 +52,4 @@ export const topCallsSchema = Type.Object({
   /** The namenodes whose calls are missing. */
   unreachable: arraySchema(stringSchema),
 });
+export type TopActivityReport = Static<typeof topCallsSchema>;

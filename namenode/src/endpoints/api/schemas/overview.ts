@@ -20,8 +20,10 @@ export type OperatorAdvice = Static<typeof advice>;
 export const statusMessageSchema = Type.Object({
   kind: stringSchema,
   level: severitySchema,
+  /** `{since}` stands for the time of `sinceMs`. */
   text: stringSchema,
   sinceMs: nullableSchema(countSchema),
+  /** Null if the condition is a consequence of another reported condition, or needs no action. */
   advice: nullableSchema(advice),
 });
 export type ClusterStatusMessage = Static<typeof statusMessageSchema>;
@@ -48,6 +50,7 @@ const member = Type.Object({
   self: booleanSchema,
   rpc: stringSchema,
   url: stringSchema,
+  /** The number of log entries of the leader that are not yet durable on the member. */
   lag: nullableSchema(countSchema),
   fetchedPercent: nullableSchema(countSchema),
   /** Such as "healthy" or "damaged"; null if the member has not reported recently. */

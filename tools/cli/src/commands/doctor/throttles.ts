@@ -1,15 +1,12 @@
 import { FailureError } from '@rfs/base/failure';
 import { fetchConsoleApiJson, type NamenodeHttpContext } from '@rfs/client/http';
+import type { TopActivityReport } from '@rfs/namenode/endpoints';
 import { adviceFinding, type DoctorFinding, inconclusiveFinding } from '../../contract/index.js';
-
-interface Throttles {
-  readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];
-}
 
 /** Lists the throttled users, because a throttle stays until an operator removes it. */
 export async function checkThrottles(client: NamenodeHttpContext): Promise<readonly DoctorFinding[]> {
   try {
-    const { throttles } = (await fetchConsoleApiJson(client, '/api/v1/busiest')) as Throttles;
+    const { throttles } = (await fetchConsoleApiJson(client, '/api/v1/busiest')) as TopActivityReport;
     return throttles.map(({ user, callsPerSecond }) =>
       adviceFinding(
         `${user} is throttled to ${callsPerSecond} calls per second.`,

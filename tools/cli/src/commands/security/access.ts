@@ -1,4 +1,5 @@
 import { fetchConsoleApiJson } from '@rfs/client/http';
+import type { UserAccessExplanation } from '@rfs/namenode/admin';
 import yargs from 'yargs';
 import type { Command } from '../../contract/index.js';
 import { openMetadataExportClient, takeGenericOptions } from '../../hadoop/index.js';
@@ -9,12 +10,6 @@ const HELP = `rfs access USER PATH
 Shows a user's permissions on a path, and the policy, ACL or mode that decides each. Only a superuser can check other users.
 "reach" (traversal) is required for every operation, and is sufficient to read the status. "remove" means deleting or renaming
 the entry. To delete a whole tree, the user also needs full permissions on each directory in it.`;
-
-/** The response of `GET /api/v1/access`. */
-interface Explained {
-  readonly groups: readonly string[];
-  readonly actions: readonly { readonly action: string; readonly allowed: boolean; readonly reason: string }[];
-}
 
 /** `rfs access`: explains the rights of a user. */
 export const explainAccessCommand: Command = {
@@ -37,7 +32,7 @@ export const explainAccessCommand: Command = {
         throw new UsageError('expected a user and a path');
       const { client, path } = openMetadataExportClient(generic, context, wanted);
       const query = new URLSearchParams({ user, path, address: parsed.address ?? '' });
-      const answer = (await fetchConsoleApiJson(client, `/api/v1/access?${query}`)) as Explained;
+      const answer = (await fetchConsoleApiJson(client, `/api/v1/access?${query}`)) as UserAccessExplanation;
       terminal.out(parsed.json ? `${JSON.stringify(answer)}\n` : textOf(user, path, answer));
       return 0;
     } catch (error) {
@@ -46,7 +41,7 @@ export const explainAccessCommand: Command = {
   },
 };
 
-function textOf(user: string, path: string, { groups, actions }: Explained): string {
+function textOf(user: string, path: string, { groups, actions }: UserAccessExplanation): string {
   const width = actions.reduce((widest, { action }) => Math.max(widest, action.length), 0);
   const lines = actions.map(
     ({ action, allowed, reason }) => `  ${action.padEnd(width)}  ${allowed ? 'yes' : 'no '}  ${reason}\n`,
