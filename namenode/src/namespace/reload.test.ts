@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SimulatedDisk } from '@rfs/base/disk';
-import { MemoryStore, readRowsFile, writeRowsFile } from '../store/index.js';
+import type { MemoryStore } from '../store/index.js';
 import { NamespaceHarness } from './harness.fixture.js';
 import { CommandKind, getFileInfo, PreloadedNamespaceState } from './index.js';
 import { Caller } from './permissions/caller.js';
@@ -24,17 +23,7 @@ function filled(): NamespaceHarness {
 
 test("a state machine that reloads another one's store behaves as if it had been opened on that store", () => {
   const source = filled();
-  const disk = new SimulatedDisk();
-  disk.makeDirectory('/copy');
-  let written = false;
-  writeRowsFile(source.store, disk, '/copy/rows', (error) => {
-    assert.equal(error, null);
-    written = true;
-  });
-  disk.runAll();
-  assert.ok(written);
-  const copy = new MemoryStore();
-  readRowsFile(disk, '/copy/rows', copy);
+  const copy = (source.store as MemoryStore).reopen();
 
   const target = NamespaceHarness.made();
   target.run('root', CommandKind.MKDIRS, { path: '/old', mode: 0o700, createParent: true });

@@ -63,7 +63,6 @@ export { RemoteStore } from './remote/remote-store.js';
 export { serveEngineInWorker } from './remote/serve-engine.js';
 export { checkpointLag, type RemoteStoreStatus } from './remote/status.js';
 export { WorkerStoreConnection } from './remote/thread-connection.js';
-export { readRowsFile, writeRowsFile } from './rows-file.js';
 export { ScratchDatabase, type ScratchTable } from './scratch.js';
 export { bytesToLatin1, latin1ToBytes } from './sorted-map.js';
 export { warmUpPageCache } from './warm-up.js';

@@ -6,10 +6,6 @@ export class SortedMap<V> {
   /** The keys in sorted chunks. No chunk is empty. */
   private readonly chunks: string[][] = [];
 
-  get size(): number {
-    return this.values.size;
-  }
-
   get(key: string): V | undefined {
     return this.values.get(key);
   }

@@ -1,2 +1,1 @@
 export { Lifecycle } from './lifecycle.js';
-export { type HostProcess, shutDownOnSignal } from './signals.js';

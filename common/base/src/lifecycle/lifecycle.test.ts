@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { EventEmitter, once } from 'node:events';
 import { test } from 'node:test';
 import { type Logger, silentLogger } from '../log/index.js';
 import { VirtualClock } from '../system/index.js';
-import { type HostProcess, Lifecycle, shutDownOnSignal } from './index.js';
+import { Lifecycle } from './index.js';
 
 function setUp() {
   const clock = new VirtualClock();
@@ -12,7 +11,7 @@ function setUp() {
     events.push(`${message}: ${(facts as { component?: string }).component ?? ''}`);
   };
   const logger: Logger = { ...silentLogger, error: note };
-  return { clock, events, logger, lifecycle: new Lifecycle(clock, logger, 1000) };
+  return { clock, events, lifecycle: new Lifecycle(clock, logger, 1000) };
 }
 
 test('components are closed once, in reverse order of opening', async () => {
@@ -92,39 +91,6 @@ test('a component that is still opening at shutdown is closed too', async () => 
   opened('part');
   await assert.rejects(opening, /shutting down/);
   assert.deepEqual(events, ['slow closed']);
-});
-
-class FakeProcess extends EventEmitter implements HostProcess {
-  exit(code: number): void {
-    this.emit('exit', code);
-  }
-}
-
-test('the first signal closes all components in order, the second ends the process at once', async () => {
-  const { events, lifecycle, logger } = setUp();
-  const host = new FakeProcess();
-  const exits: number[] = [];
-  host.on('exit', (code: number) => exits.push(code));
-  shutDownOnSignal(lifecycle, logger, host, () => events.push('flushed'));
-  lifecycle.add('part', () => void events.push('part'));
-  const exited = once(host, 'exit');
-  host.emit('SIGTERM');
-  await exited;
-  assert.deepEqual(events, ['part', 'flushed']);
-  host.emit('SIGINT');
-  assert.deepEqual(exits, [0, 130]);
-});
-
-test('an uncaught error ends the process without closing the components', () => {
-  const { events, lifecycle, logger } = setUp();
-  const host = new FakeProcess();
-  const exits: number[] = [];
-  host.on('exit', (code: number) => exits.push(code));
-  shutDownOnSignal(lifecycle, logger, host, () => events.push('flushed'));
-  lifecycle.add('part', () => assert.fail('closed'));
-  host.emit('uncaughtException', new Error('broken invariant'));
-  assert.deepEqual(exits, [1]);
-  assert.deepEqual(events, ['fatal error, exiting: ', 'flushed']);
 });
 
 test('progress restarts the shutdown timeout, until the timeout has expired once', async () => {

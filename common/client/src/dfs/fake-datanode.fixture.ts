@@ -15,7 +15,6 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import {
-  chunkStart,
   encodePacketBuffers,
   HEARTBEAT_SEQNO,
   makeAck,
@@ -247,7 +246,7 @@ class Session {
       this.respond({ status: Status.ERROR, message: 'no such replica' });
       return;
     }
-    const start = chunkStart(CHUNK_BYTES, request.offset);
+    const start = request.offset - (request.offset % CHUNK_BYTES);
     const end = Math.min(stored.length, Math.ceil((request.offset + request.len) / CHUNK_BYTES) * CHUNK_BYTES);
     const checksum = { type: ChecksumTypeProto.CHECKSUM_CRC32C, bytesPerChecksum: CHUNK_BYTES };
     this.respond({ status: Status.SUCCESS, readOpChecksumInfo: { checksum, chunkOffset: start } });

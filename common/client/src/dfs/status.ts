@@ -28,7 +28,6 @@ export interface FileStatus {
   readonly isEncrypted: boolean;
   /** The inode id; 0 if the file system has none. */
   readonly fileId: number;
-  readonly childCount: number;
   readonly linkTarget: string | undefined;
 }
 
@@ -53,7 +52,6 @@ export function statusFromProto(proto: HdfsFileStatusProto, path: string): FileS
     isErasureCoded: (flags & HdfsFileStatusProto_Flags.HAS_EC) !== 0,
     isEncrypted: (flags & HdfsFileStatusProto_Flags.HAS_CRYPT) !== 0,
     fileId: proto.fileId ?? 0,
-    childCount: proto.childrenNum ?? -1,
     linkTarget: proto.symlink === undefined ? undefined : decoder.decode(proto.symlink),
   };
 }

@@ -50,9 +50,6 @@ export interface FsStats {
 
 /** The namenode's defaults for new files. */
 export interface ServerDefaults {
-  readonly blockSizeBytes: number;
-  readonly bytesPerChecksum: number;
-  readonly writePacketBytes: number;
   readonly replication: number;
   readonly trashMinutes: number;
   /** Whether each snapshottable directory has its own trash. */
@@ -105,9 +102,6 @@ export function statsFromProto(proto: GetFsStatsResponseProto): FsStats {
 
 export function serverDefaultsFromProto(proto: FsServerDefaultsProto): ServerDefaults {
   return {
-    blockSizeBytes: proto.blockSize,
-    bytesPerChecksum: proto.bytesPerChecksum,
-    writePacketBytes: proto.writePacketSize,
     replication: proto.replication,
     trashMinutes: proto.trashInterval ?? 0,
     keyProviderUri: proto.keyProviderUri ?? '',

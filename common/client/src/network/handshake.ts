@@ -11,7 +11,7 @@ import type { DataSocket, DataSocketEvents } from './data-socket.js';
 
 /** The messages that a datanode sends during the handshake. */
 class Responses implements DataSocketEvents {
-  private readonly reader = new TransferReader(undefined, MAX_HANDSHAKE_BYTES);
+  private readonly reader = new TransferReader(MAX_HANDSHAKE_BYTES);
   private lost: Error | undefined;
   private wake: (() => void) | undefined;
 

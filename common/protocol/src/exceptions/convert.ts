@@ -65,11 +65,6 @@ export function javaClassOf(code: string): string {
   return exceptionSpecOf(code).javaClass;
 }
 
-/** The code for a Java class; undefined when the class is not in the table. */
-export function codeOfJavaClass(javaClass: string): ExceptionCode | undefined {
-  return codeOfClass.get(javaClass);
-}
-
 /**
  * Converts an exception from another server, given as class name and text, into a refusal. Java servers append a stack
  * trace, which is removed. A class that is not in the table becomes a RemoteException with the class name in its text.

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
 import {
-  codeOfJavaClass,
   type ExceptionCode,
   exceptionSpecOf,
   exceptionTable,
@@ -16,7 +15,7 @@ import {
 test('each code is the simple name of its Java class, and each class has one code', () => {
   for (const [code, { javaClass }] of Object.entries(exceptionTable)) {
     assert.equal(javaClass.split(/[.$]/).at(-1), code);
-    assert.equal(codeOfJavaClass(javaClass), code);
+    assert.equal(failureFromRemote(javaClass, '').code, code);
   }
 });
 

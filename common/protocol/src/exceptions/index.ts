@@ -1,6 +1,5 @@
 export {
   causesFailover,
-  codeOfJavaClass,
   exceptionSpecOf,
   failure,
   failureFromRemote,

@@ -1,5 +1,4 @@
-export { ackFlag, ackFlagsOf, Ecn, isCongested, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from './ack.js';
-export { checksumsLength, chunkStart } from './checksum.js';
+export { ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from './ack.js';
 export {
   DATANODE_CONNECT_TIMEOUT_MS,
   MAX_REPAIR_TASKS,
@@ -14,7 +13,6 @@ export {
   MAX_PACKET_BYTES,
   MAX_PACKET_HEAD_BYTES,
   Packet,
-  PacketPool,
   writePacketHead,
 } from './packet.js';
 export { TransferReader } from './reader.js';

@@ -14,14 +14,9 @@ export const HEARTBEAT_SEQNO = -1;
 const PLAIN_HEADER_BYTES = 25;
 const TWO_32 = 4294967296;
 
-/**
- * One complete packet of a block in one piece of memory: lengths, header, checksums, data. The packet owns this memory
- * until `release`, so it can be written to disk and forwarded without copying.
- */
+/** One complete packet of a block in one piece of memory: lengths, header, checksums, data. */
 export class Packet {
   readonly buffer: Buffer;
-  /** The position of the packet's first byte in `buffer`. */
-  readonly start: number;
   /** The position where the packet's data ends. */
   readonly end: number;
   readonly seqno: number;
@@ -34,18 +29,9 @@ export class Packet {
   readonly last: boolean;
   /** True when the client wants the data that it has sent to be synced to disk (hsync). */
   readonly sync: boolean;
-  private pool: PacketPool | null;
 
-  constructor(
-    buffer: Buffer,
-    start: number,
-    end: number,
-    checksumsAt: number,
-    header: PacketHeader,
-    pool: PacketPool | null,
-  ) {
+  constructor(buffer: Buffer, end: number, checksumsAt: number, header: PacketHeader) {
     this.buffer = buffer;
-    this.start = start;
     this.end = end;
     this.seqno = header.seqno;
     this.offsetInBlock = header.offsetInBlock;
@@ -54,11 +40,6 @@ export class Packet {
     this.dataAt = end - header.dataLength;
     this.last = header.last;
     this.sync = header.sync;
-    this.pool = pool;
-  }
-
-  get checksumsLength(): number {
-    return this.dataAt - this.checksumsAt;
   }
 
   get data(): Buffer {
@@ -67,36 +48,6 @@ export class Packet {
 
   get checksums(): Buffer {
     return this.buffer.subarray(this.checksumsAt, this.dataAt);
-  }
-
-  /** The packet as it was received, to forward it. */
-  get bytes(): Buffer {
-    return this.buffer.subarray(this.start, this.end);
-  }
-
-  /** Returns the memory for later packets. The packet must not be used after this. Calling it again does nothing. */
-  release(): void {
-    this.pool?.put(this.buffer);
-    this.pool = null;
-  }
-}
-
-const POOLED = 64;
-/** Large enough for the default packets of Hadoop's clients, and for the packets of datanodes that serve reads. */
-const USUAL_BYTES = 66 * 1024;
-
-/** Reuses memory for packets. */
-export class PacketPool {
-  private readonly free: Buffer[] = [];
-
-  /** Returns at least `length` bytes. Their content is undefined. */
-  take(length: number): Buffer {
-    if (length > USUAL_BYTES) return Buffer.allocUnsafeSlow(length);
-    return this.free.pop() ?? Buffer.allocUnsafeSlow(USUAL_BYTES);
-  }
-
-  put(buffer: Buffer): void {
-    if (buffer.length === USUAL_BYTES && this.free.length < POOLED) this.free.push(buffer);
   }
 }
 

@@ -1,6 +1,6 @@
 import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { TRANSFER_VERSION } from './ops.js';
-import { MAX_PACKET_BYTES, PACKET_LENGTHS_BYTES, Packet, PacketHeader, PacketPool } from './packet.js';
+import { MAX_PACKET_BYTES, PACKET_LENGTHS_BYTES, Packet, PacketHeader } from './packet.js';
 
 const SMALL_BYTES = 512;
 /** The memory that is kept after a long message. What it needed beyond that is freed. */
@@ -12,7 +12,6 @@ const KEPT_BYTES = 65536;
  * returns null until enough data has arrived. Only then push the next chunk.
  */
 export class TransferReader {
-  private readonly pool: PacketPool;
   private readonly maxMessageBytes: number;
   private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly header = new PacketHeader();
@@ -25,9 +24,7 @@ export class TransferReader {
   private source: Buffer = this.joint;
   private sourceAt = 0;
 
-  /** @param pool memory for packets that span several chunks. All readers should share one. */
-  constructor(pool: PacketPool = new PacketPool(), maxMessageBytes = 1024 * 1024) {
-    this.pool = pool;
+  constructor(maxMessageBytes = 1024 * 1024) {
     this.maxMessageBytes = maxMessageBytes;
   }
 
@@ -81,7 +78,7 @@ export class TransferReader {
     return message;
   }
 
-  /** Reads a packet, which the caller must release. Throws MalformedBytes. Checksums are not verified here. */
+  /** Reads a packet. Throws MalformedBytes. Checksums are not verified here. */
   nextPacket(): Packet | null {
     if (!this.need(PACKET_LENGTHS_BYTES)) return null;
     const payload = this.source.readInt32BE(this.sourceAt);
@@ -99,9 +96,8 @@ export class TransferReader {
     if (header.dataLength < 0 || header.dataLength > end - checksumsAt) {
       throw new MalformedBytes(`a packet with ${header.dataLength} bytes of data in ${end - checksumsAt}`);
     }
-    const joined = this.joined > 0;
-    const packet = new Packet(source, start, end, checksumsAt, header, joined ? this.pool : null);
-    if (joined) this.joint = Buffer.allocUnsafe(SMALL_BYTES);
+    const packet = new Packet(source, end, checksumsAt, header);
+    if (this.joined > 0) this.joint = Buffer.allocUnsafe(SMALL_BYTES);
     this.used(total);
     return packet;
   }
@@ -132,7 +128,7 @@ export class TransferReader {
 
   private reserve(length: number, packet: boolean): void {
     if (length <= this.joint.length) return;
-    const larger = packet ? this.pool.take(length) : Buffer.allocUnsafeSlow(Math.max(length, this.joint.length * 2));
+    const larger = Buffer.allocUnsafeSlow(packet ? length : Math.max(length, this.joint.length * 2));
     this.joint.copy(larger, 0, 0, this.joined);
     this.joint = larger;
   }

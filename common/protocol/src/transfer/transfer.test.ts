@@ -5,7 +5,6 @@ import { seededRandom } from '@rfs/base/system';
 import fc from 'fast-check';
 import {
   BlockOpResponseProto,
-  ChecksumTypeProto,
   decodePacketHeaderProto,
   encodePacketHeaderProto,
   OpReadBlockProto,
@@ -13,19 +12,13 @@ import {
   Status,
 } from '../messages/index.js';
 import {
-  ackFlag,
   ackFlagsOf,
-  checksumsLength,
-  chunkStart,
-  Ecn,
   encodePacketBuffers,
   HEARTBEAT_SEQNO,
-  isCongested,
   MAX_PACKET_HEAD_BYTES,
   makeAck,
   Op,
   type Packet,
-  PacketPool,
   statusOfAckFlag,
   TransferReader,
   writeDataTransferOp,
@@ -74,12 +67,10 @@ function assertPacket(packet: Packet, expected: Sent): void {
   assert.equal(packet.seqno, expected.seqno);
   assert.equal(packet.offsetInBlock, expected.offset);
   assert.equal(packet.dataLength, expected.data.length);
-  assert.equal(packet.checksumsLength, expected.checksums.length);
   assert.deepEqual(new Uint8Array(packet.data), expected.data);
   assert.deepEqual(new Uint8Array(packet.checksums), expected.checksums);
   assert.equal(packet.last, expected.last);
   assert.equal(packet.sync, expected.sync);
-  assert.deepEqual(packet.bytes, joined(pieces(expected)));
 }
 
 test('a packet begins as in Hadoop: lengths, then PacketHeaderProto as from the generated codec', () => {
@@ -100,16 +91,15 @@ test('a packet begins as in Hadoop: lengths, then PacketHeaderProto as from the 
 });
 
 test('ops, messages and packets are read as they were written, however the stream is split', () => {
-  const pool = new PacketPool();
   fc.assert(
     fc.property(fc.array(sent, { maxLength: 6 }), fc.nat(), (packets, seed) => {
       const writer = new ByteWriter();
       writeDataTransferOp(writer, Op.READ_BLOCK, OpReadBlockProto, READ);
       for (const packet of packets) for (const piece of pieces(packet)) writer.bytes(piece);
-      writeDelimitedMessage(writer, PipelineAckProto, makeAck(7, [ackFlag(Status.SUCCESS), ackFlag(Status.ERROR)]));
+      writeDelimitedMessage(writer, PipelineAckProto, makeAck(7, [Status.SUCCESS, Status.ERROR]));
       const stream = writer.copy();
       const random = seededRandom(seed);
-      const reader = new TransferReader(pool);
+      const reader = new TransferReader();
       let at = 0;
       let lent: Buffer | undefined;
       const next = <T>(request: () => T | null): T => {
@@ -133,8 +123,6 @@ test('ops, messages and packets are read as they were written, however the strea
       for (const packet of packets) {
         const got = next(() => reader.nextPacket());
         assertPacket(got, packet);
-        got.release();
-        got.release();
       }
       const ack = next(() => reader.nextMessage(PipelineAckProto));
       assert.deepEqual(ack.reply, [Status.SUCCESS, Status.ERROR]);
@@ -157,9 +145,8 @@ test('data that was not asked for yet waits for the next call', () => {
   assert.equal(reader.nextMessage(BlockOpResponseProto), null);
 });
 
-test('packets that are not released keep their bytes while others arrive', () => {
-  const pool = new PacketPool();
-  const reader = new TransferReader(pool);
+test('packets keep their bytes while others arrive', () => {
+  const reader = new TransferReader();
   const held: [Packet, Sent][] = [];
   for (let seqno = 0; seqno < 20; seqno++) {
     const packet = {
@@ -178,7 +165,6 @@ test('packets that are not released keep their bytes while others arrive', () =>
       reader.nextPacket() as Packet,
       { ...packet, checksums: new Uint8Array(packet.checksums), data: new Uint8Array(packet.data) },
     ]);
-    if (seqno % 3 === 0) held.shift()?.[0].release();
   }
   for (const [packet, expected] of held) assertPacket(packet, expected);
 });
@@ -220,18 +206,11 @@ test('a damaged stream is either read or malformed, and causes no other error', 
 });
 
 test('an ack has the status of each datanode', () => {
-  const flags = [ackFlag(Status.SUCCESS), ackFlag(Status.ERROR_CHECKSUM, Ecn.CONGESTED)];
-  const ack = makeAck(5, flags, 12);
+  const congested = 3 << 5;
+  const flags = [Status.SUCCESS, Status.ERROR_CHECKSUM | congested];
+  const ack = makeAck(5, flags);
   assert.deepEqual(ack.reply, [Status.SUCCESS, Status.ERROR_CHECKSUM]);
   assert.deepEqual(ackFlagsOf(ack), flags);
-  assert.deepEqual(ackFlagsOf({ seqno: 5, reply: [Status.ERROR], flag: [] }), [ackFlag(Status.ERROR)]);
+  assert.deepEqual(ackFlagsOf({ seqno: 5, reply: [Status.ERROR], flag: [] }), [Status.ERROR]);
   assert.equal(statusOfAckFlag(flags[1] as number), Status.ERROR_CHECKSUM);
-  assert.deepEqual(flags.map(isCongested), [false, true]);
-});
-
-test('checksums take four bytes for each chunk, also for a partial last one', () => {
-  assert.equal(checksumsLength(ChecksumTypeProto.CHECKSUM_CRC32C, 512, 1025), 12);
-  assert.equal(checksumsLength(ChecksumTypeProto.CHECKSUM_CRC32C, 512, 0), 0);
-  assert.equal(checksumsLength(ChecksumTypeProto.CHECKSUM_NULL, 512, 1025), 0);
-  assert.equal(chunkStart(512, 1025), 1024);
 });

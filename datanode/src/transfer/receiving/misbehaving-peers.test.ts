@@ -6,7 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import { BlockOpResponseProto, PipelineAckProto, Status } from '@rfs/protocol/messages';
-import { ackFlag, makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import { makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
 import {
   readTestBlock,
   TestBlockWriter,
@@ -103,7 +103,7 @@ test('a sender that never waits for its acks is disconnected', async (t) => {
 test('a datanode that acknowledges packets that it never got is disconnected', async (t) => {
   const { writer, next } = await writeThrough(t);
   const ack = new ByteWriter();
-  writeDelimitedMessage(ack, PipelineAckProto, makeAck(0, [ackFlag(Status.SUCCESS)]));
+  writeDelimitedMessage(ack, PipelineAckProto, makeAck(0, [Status.SUCCESS]));
   next.write(ack.copy());
   assert.ok((await lost(writer.connection)) instanceof ConnectionLost);
 });

@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { RingBuffer } from '@rfs/base/collections';
 import { type PipelineAckProto, Status } from '@rfs/protocol/messages';
-import { ackFlag, ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
+import { ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
 import type { Packet } from '../wire/packet.js';
 
 /** Hadoop's client sends 80 packets ahead of their acks. A sender that never waits must not fill the memory. */
@@ -109,7 +109,7 @@ export class PacketResponder {
   downstreamLost(): void {
     const newest = this.entries.at(this.entries.length - 1);
     const complete = newest?.last === true && this.downstreamAcks.length >= this.entries.length;
-    if (this.state === 'acknowledging' && !complete) this.breakWith([ackFlag(Status.ERROR)]);
+    if (this.state === 'acknowledging' && !complete) this.breakWith([Status.ERROR]);
   }
 
   /** Tells the client that this datanode restarts (BlockReceiver.sendOOB), unless the block is about to be complete. */
@@ -143,13 +143,13 @@ export class PacketResponder {
    */
   private breakWith(below: readonly number[], own: Status = Status.SUCCESS): void {
     this.state = 'broken';
-    this.listener.sendAck(makeAck(UNKNOWN_SEQNO, [ackFlag(own), ...below]));
+    this.listener.sendAck(makeAck(UNKNOWN_SEQNO, [own, ...below]));
   }
 
   private advance(): void {
     while (this.onDisk > 0 && (this.state === 'acknowledging' || this.state === 'finalized')) {
       const entry = this.entries.peek()!;
-      let flags = [ackFlag(entry.status)];
+      let flags: number[] = [entry.status];
       if (this.hasDownstream && entry.status === Status.SUCCESS) {
         const ack = this.downstreamAcks.peek();
         if (ack === undefined) return;

@@ -33,14 +33,6 @@ export interface JournalExtent {
 export class JournalExtentIndex {
   private items: JournalExtent[] = [];
 
-  get isEmpty(): boolean {
-    return this.items.length === 0;
-  }
-
-  get first(): JournalExtent | undefined {
-    return this.items[0];
-  }
-
   get last(): JournalExtent | undefined {
     return this.items[this.items.length - 1];
   }

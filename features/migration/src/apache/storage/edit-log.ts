@@ -8,15 +8,12 @@ import { type EditSource, JournalQuorumClient, segmentToEditSource } from './quo
 
 /** No segment has the transactions from `firstTxid` on. Apache purges old edits, so a newer image may have them. */
 export class MissingEditsError extends StartRefused {
-  readonly firstTxid: number;
-
   constructor(firstTxid: number, lastTxid: number, storage: ApacheStorage) {
     const places = [...storage.directories, ...(storage.journal === undefined ? [] : ['the journal nodes'])];
     super(
       `the edits from transaction ${firstTxid} to ${lastTxid} are not in ${places.join(', ')}. Without them, files ` +
         'would be lost and their blocks deleted. Restore their segments, or a newer image',
     );
-    this.firstTxid = firstTxid;
   }
 }
 

@@ -20,7 +20,7 @@ export interface ByteSink {
   /** Finishes the file. Only after that is its content certain to be stored. */
   close(): Promise<void>;
   /** Gives up after an error, without finishing the file. */
-  abort(): Promise<void>;
+  abort(): Promise<void> | void;
 }
 
 export interface OpenOptions {

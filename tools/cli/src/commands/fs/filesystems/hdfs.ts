@@ -4,7 +4,6 @@ import type {
   ContentSummary,
   DfsAttributes,
   DfsClient,
-  DfsOutputStream,
   DfsSnapshots,
   DfsUndelete,
   FileChecksum,
@@ -16,27 +15,6 @@ import { isAccessAllowed } from './access.js';
 import type { ByteSink, ByteSource, CreateOptions, OpenOptions, ShellFileSystem, SpaceStatus } from './contract.js';
 
 const ACCESS_BITS = { r: 4, w: 2 } as const;
-
-/** A file that is being written to HDFS. */
-class DfsSink implements ByteSink {
-  private readonly stream: DfsOutputStream;
-
-  constructor(stream: DfsOutputStream) {
-    this.stream = stream;
-  }
-
-  write(chunk: Uint8Array): Promise<void> {
-    return this.stream.write(chunk);
-  }
-
-  close(): Promise<void> {
-    return this.stream.close();
-  }
-
-  async abort(): Promise<void> {
-    this.stream.abort();
-  }
-}
 
 /** An HDFS filesystem, for the shell's commands. */
 export class HdfsShellFileSystem implements ShellFileSystem {
@@ -149,13 +127,13 @@ export class HdfsShellFileSystem implements ShellFileSystem {
     };
   }
 
-  async create(path: string, { overwrite, lazyPersist = false }: CreateOptions): Promise<ByteSink> {
+  create(path: string, { overwrite, lazyPersist = false }: CreateOptions): Promise<ByteSink> {
     const replicas = lazyPersist ? { replication: 1 } : {};
-    return new DfsSink(await this.client.create(path, { overwrite, lazyPersist, ...replicas }));
+    return this.client.create(path, { overwrite, lazyPersist, ...replicas });
   }
 
-  async append(path: string, newBlock: boolean): Promise<ByteSink> {
-    return new DfsSink(await this.client.append(path, { newBlock }));
+  append(path: string, newBlock: boolean): Promise<ByteSink> {
+    return this.client.append(path, { newBlock });
   }
 
   mkdirs(path: string, mode?: number): Promise<boolean> {

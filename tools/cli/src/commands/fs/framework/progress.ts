@@ -16,14 +16,12 @@ export interface FileProgressBar {
 class Transfer implements FileProgressBar {
   readonly name: string;
   readonly totalBytes: number | undefined;
-  readonly startedMs: number;
   doneBytes = 0;
   private readonly onEnd: (bar: Transfer) => void;
 
-  constructor(name: string, totalBytes: number | undefined, startedMs: number, onEnd: (bar: Transfer) => void) {
+  constructor(name: string, totalBytes: number | undefined, onEnd: (bar: Transfer) => void) {
     this.name = name;
     this.totalBytes = totalBytes;
-    this.startedMs = startedMs;
     this.onEnd = onEnd;
   }
 
@@ -57,7 +55,7 @@ export class CopyProgressDisplay {
   }
 
   start(name: string, totalBytes: number | undefined): FileProgressBar {
-    const bar = new Transfer(name, totalBytes, this.clock.monotonicMs(), (ended) => {
+    const bar = new Transfer(name, totalBytes, (ended) => {
       this.running.splice(this.running.indexOf(ended), 1);
       this.finishedBytes += ended.doneBytes;
       this.finishedCount++;

@@ -236,7 +236,6 @@ function statusOf(path: string, stats: Stats): FileStatus {
     isErasureCoded: false,
     isEncrypted: false,
     fileId: 0,
-    childCount: -1,
     linkTarget: undefined,
   };
 }

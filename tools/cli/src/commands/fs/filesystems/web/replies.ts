@@ -17,7 +17,6 @@ export interface WebHdfsFileStatusJson {
   readonly ecBit?: boolean;
   readonly encBit?: boolean;
   readonly fileId?: number;
-  readonly childrenNum?: number;
   readonly symlink?: string;
 }
 
@@ -58,7 +57,6 @@ export function fileStatusFromJson(json: WebHdfsFileStatusJson, path: string): F
     isErasureCoded: json.ecBit ?? false,
     isEncrypted: json.encBit ?? false,
     fileId: json.fileId ?? 0,
-    childCount: json.childrenNum ?? -1,
     linkTarget: json.symlink,
   };
 }
