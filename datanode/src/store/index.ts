@@ -4,7 +4,7 @@ export { replaceDataFile, updateSpaceSavings } from './compress-dedup/replace-da
 export { checksumsOf, findBadChunk } from './content/chunk-checksums.js';
 export type { DigestCatalogRecord } from './content/digest-catalog.js';
 export { DigestQueue } from './content/digest-queue.js';
-export { readFileRange } from './content/integrity.js';
+export { readFileInto, readFileRange } from './content/integrity.js';
 export { deleteReplica, invalidateReplica, trashDuplicateReplica } from './deleting/deletion.js';
 export { restoreReplicasFromTrash } from './deleting/restore.js';
 export { ReplicaTrashEmptier } from './deleting/trash-emptier.js';

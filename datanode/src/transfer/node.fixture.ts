@@ -200,7 +200,7 @@ export class TransferTestDatanode {
       latencies: latencies.transfers,
       access: testAccessSettings(security),
       bandwidths: { read: 0, write: 0, transfer: 0 },
-      client: { ...CLIENT_SETTINGS, dataTransferQops: security.qops ?? [] },
+      client: { ...CLIENT_SETTINGS, dataTransferQops: [...(security.qops ?? [])] },
     });
     main.serve(node.worker.calls);
     const accept: Accept = (socket) => node.accept(socket);

@@ -27,6 +27,7 @@ export { CorruptFileListCache } from './fsck/corrupt-file-list-cache.js';
 export type { FsckNameservices } from './fsck/federated-fsck.js';
 export type { FsckRequest } from './fsck/fsck.js';
 export { Fsck } from './fsck/fsck.js';
+export type { FsckOutputStream } from './fsck/fsck-run.js';
 export type { RestoreLossReportLine } from './fsck/restore-losses.js';
 export {
   findHealthProblems,

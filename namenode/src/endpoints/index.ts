@@ -19,7 +19,7 @@ export type { DatanodeJson } from './api/schemas/datanodes.js';
 export type { FederationStatusJson } from './api/schemas/federation.js';
 export type { ProblemCauseJson, TopActivityReport } from './api/schemas/health.js';
 export { healthReportSchema } from './api/schemas/health.js';
-export type { ClusterOverview, StatusSeverity } from './api/schemas/overview.js';
+export type { ClusterOverview, ClusterStatusMessage, StatusSeverity } from './api/schemas/overview.js';
 export { severitySchema } from './api/schemas/overview.js';
 export {
   absolutePathSchema,

@@ -1,6 +1,7 @@
 import { readSync } from 'node:fs';
-import { type FileHandle, open } from 'node:fs/promises';
+import { open } from 'node:fs/promises';
 import { freemem } from 'node:os';
+import { catchFileNotFound } from '@rfs/base/disk';
 import { fractionOfUsableMemory } from '@rfs/base/system';
 
 const PIECE_BYTES = 1 << 20;
@@ -28,13 +29,8 @@ export async function warmUpPageCache(
   stop: AbortSignal,
   diskReads: DiskReadCounter = ownReads,
 ): Promise<number> {
-  let file: FileHandle;
-  try {
-    file = await open(path);
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return 0;
-    throw error;
-  }
+  const file = await catchFileNotFound(open(path), undefined);
+  if (file === undefined) return 0;
   try {
     const bytes = Math.min((await file.stat()).size, fractionOfUsableMemory(SHARE, 0, freemem() * SHARE));
     if (isInMemory(file.fd, bytes, diskReads)) return 0;

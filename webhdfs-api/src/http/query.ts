@@ -1,3 +1,4 @@
+import { addToMultimap } from '@rfs/base/collections';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import {
@@ -44,9 +45,7 @@ export function parseQueryString(query: string): RawQueryParameters | undefined 
     const value = at < 0 ? '' : decodeForm(pair.slice(at + 1));
     if (name === undefined || value === undefined) return undefined;
     if (name === '') continue;
-    const values = found.get(name);
-    if (values === undefined) found.set(name, [value]);
-    else values.push(value);
+    addToMultimap(found, name, value);
   }
   return found;
 }

@@ -3,9 +3,10 @@ import {
   type DatanodeInfoProto,
   DatanodeInfoProto_AdminState,
   type ExtendedBlockProto,
+  enumName,
   type LocatedBlockProto,
   type LocatedBlocksProto,
-  StorageTypeProto,
+  storageTypeName,
 } from '@rfs/protocol/messages';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import {
@@ -116,7 +117,7 @@ export function blockLocationsJson({ blocks }: LocatedBlocksProto): JsonOf<typeo
       offset: block.offset,
       hosts: block.locs.map(({ id }) => id.hostName),
       length: block.b.numBytes ?? 0,
-      storageTypes: storageTypes(block),
+      storageTypes: block.storageTypes.map(storageTypeName),
     };
   });
 }
@@ -129,7 +130,7 @@ function locatedBlockJson(block: LocatedBlockProto): JsonOf<typeof locatedBlock>
     isCorrupt: block.corrupt,
     locations: block.locs.map(datanodeJson),
     startOffset: block.offset,
-    storageTypes: storageTypes(block),
+    storageTypes: block.storageTypes.map(storageTypeName),
   };
 }
 
@@ -145,7 +146,7 @@ function blockJson({
 function datanodeJson(info: DatanodeInfoProto): JsonOf<typeof datanode> {
   const { id } = info;
   return {
-    adminState: nameIn(DatanodeInfoProto_AdminState, info.adminState ?? DatanodeInfoProto_AdminState.NORMAL),
+    adminState: enumName(DatanodeInfoProto_AdminState, info.adminState ?? DatanodeInfoProto_AdminState.NORMAL),
     blockPoolUsed: info.blockPoolUsed ?? 0,
     cacheCapacity: info.cacheCapacity ?? 0,
     cacheUsed: info.cacheUsed ?? 0,
@@ -176,13 +177,4 @@ function transferAddress({ id }: DatanodeInfoProto): string {
 
 function cached({ locs, isCached }: LocatedBlockProto): DatanodeInfoProto[] {
   return locs.filter((_info, index) => isCached[index] === true);
-}
-
-function storageTypes(block: LocatedBlockProto): string[] {
-  return block.storageTypes.map((type) => nameIn(StorageTypeProto, type));
-}
-
-/** The Java name of an enum value. */
-function nameIn(values: Readonly<Record<string, number>>, value: number): string {
-  return Object.keys(values).find((name) => values[name] === value) ?? String(value);
 }

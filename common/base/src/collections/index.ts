@@ -1,5 +1,5 @@
 export { IdToIntMap } from './id-map.js';
-export { maxOf, minOf, pushAll } from './lists.js';
+export { addToMultimap, binarySearchFirst, maxOf, minOf, pushAll } from './lists.js';
 export { LruCache } from './lru.js';
 export { PerUserPermits } from './per-user-permits.js';
 export { RingBuffer } from './ring.js';

@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type Address, parseAddress } from '../address/index.js';
 import { compileJavaPattern, type JavaPattern } from '../java-text/index.js';
+import { splitCommaList } from '../text/index.js';
 
 /** How the text of an option is turned into a value. */
 export interface OptionType<T> {
@@ -131,19 +132,19 @@ export function byteSizeSetting(minimum = 0, maximum = Number.MAX_SAFE_INTEGER):
 
 /** Words separated by commas. Empty words are ignored. */
 export function listSetting(): OptionType<readonly string[]> {
-  return { expects: 'words separated by commas', parse: words };
+  return { expects: 'words separated by commas', parse: splitCommaList };
 }
 
 /** TCP ports separated by commas. */
 export function portListSetting(): OptionType<readonly number[]> {
   const port = integerSetting(1, 65535);
-  return { expects: 'ports separated by commas', parse: (value) => all(words(value).map(port.parse)) };
+  return { expects: 'ports separated by commas', parse: (value) => all(splitCommaList(value).map(port.parse)) };
 }
 
 /** Whole numbers above 0, separated by commas. */
 export function positiveIntegersSetting(): OptionType<readonly number[]> {
   const { parse } = integerSetting(1);
-  return { expects: 'positive integers, separated by commas', parse: (value) => all(words(value).map(parse)) };
+  return { expects: 'positive integers, separated by commas', parse: (value) => all(splitCommaList(value).map(parse)) };
 }
 
 /** Levels of SASL protection, separated by commas (SaslRpcServer.QualityOfProtection). */
@@ -151,7 +152,7 @@ export function saslQopSetting(): OptionType<readonly ('authentication' | 'integ
   const level = enumSetting('authentication', 'integrity', 'privacy');
   return {
     expects: 'one or more of authentication, integrity and privacy, separated by commas',
-    parse: (value) => (words(value).length === 0 ? undefined : all(words(value).map(level.parse))),
+    parse: (value) => (splitCommaList(value).length === 0 ? undefined : all(splitCommaList(value).map(level.parse))),
   };
 }
 
@@ -159,7 +160,8 @@ export function saslQopSetting(): OptionType<readonly ('authentication' | 'integ
 export function machineListSetting(): OptionType<readonly string[]> {
   return {
     expects: 'addresses, host names and networks (a.b.c.d/bits) separated by commas',
-    parse: (value) => all(words(value).map((word) => (!word.includes('/') || isNetwork(word) ? word : undefined))),
+    parse: (value) =>
+      all(splitCommaList(value).map((word) => (!word.includes('/') || isNetwork(word) ? word : undefined))),
   };
 }
 
@@ -175,7 +177,7 @@ export function addressSetting(defaultPort?: number): OptionType<Address> {
 export function addressListSetting(defaultPort?: number): OptionType<readonly Address[]> {
   return {
     expects: 'host:port separated by commas',
-    parse: (value) => all(words(value).map((word) => addressInUri(word, defaultPort))),
+    parse: (value) => all(splitCommaList(value).map((word) => addressInUri(word, defaultPort))),
   };
 }
 
@@ -186,7 +188,7 @@ export function addressListSetting(defaultPort?: number): OptionType<readonly Ad
 export function directoryListSetting(): OptionType<readonly StorageDirectory[]> {
   return {
     expects: `directories separated by commas, each a path or file: URI after an optional [type] (${STORAGE_TYPES.join(', ')})`,
-    parse: (value) => all(words(value).map(parseDirectory)),
+    parse: (value) => all(splitCommaList(value).map(parseDirectory)),
   };
 }
 
@@ -216,13 +218,6 @@ function pathOf(location: string): string | undefined {
   const url = new URL(location);
   if (url.protocol !== 'file:' || url.host !== '' || /%2f|%00/i.test(url.pathname)) return undefined;
   return resolve(fileURLToPath(url));
-}
-
-function words(value: string): string[] {
-  return value
-    .split(',')
-    .map((word) => word.trim())
-    .filter((word) => word !== '');
 }
 
 function all<T>(values: readonly (T | undefined)[]): readonly T[] | undefined {

@@ -1,7 +1,7 @@
 export { type Clock, msUntilNextPeriod, pause, type Timer } from './clock.js';
 export type { Disk, DiskFile } from './disk.js';
 export { type PeriodicRun, PeriodicTask } from './periodic-task.js';
-export type { Random } from './random.js';
+export { type Random, randomUuid } from './random.js';
 export {
   decodeRoundStart,
   encodeRoundStart,

@@ -1,4 +1,4 @@
-import type { Clock } from './clock.js';
+import { type Clock, pause } from './clock.js';
 
 /** Unused bandwidth can be used later, but only within this time. */
 const BURST_MS = 500;
@@ -45,14 +45,6 @@ export class BandwidthThrottler {
   wait(bytes: number, signal?: AbortSignal): Promise<void> {
     const delayMs = this.take(bytes);
     if (delayMs === 0 || signal?.aborted) return Promise.resolve();
-    return new Promise((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        signal?.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = this.clock.setTimer(delayMs, end);
-      signal?.addEventListener('abort', end);
-    });
+    return pause(this.clock, delayMs, signal);
   }
 }

@@ -1,3 +1,4 @@
+export { splitCommaList } from './comma-list.js';
 export { escapeControlChars, hasControlChars } from './control-characters.js';
 export { isPathWithin } from './paths.js';
 export { approximateDuration, formatBytes, pluralizeCount } from './quantities.js';

@@ -1,6 +1,6 @@
 import type { Address } from '@rfs/base/config';
 import { type Clock, pause, type Random } from '@rfs/base/env';
-import { type Backoff, backoffDelayMs, FailureError, isFailure } from '@rfs/base/failure';
+import { type Backoff, backoffDelayMs, isFailure, orThrow } from '@rfs/base/failure';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import {
   causesFailover,
@@ -309,11 +309,6 @@ export class NamenodeGroup implements NamenodeCalls {
   private spread(ms: number): number {
     return ms / 2 + this.options.random.below(Math.max(1, Math.round(ms)));
   }
-}
-
-function orThrow<T>(result: T | HdfsFailure): T {
-  if (isRefusal(result)) throw new FailureError(result);
-  return result;
 }
 
 /** A failure from a namenode, or from the connection to it. Its code is always in the exception table. */

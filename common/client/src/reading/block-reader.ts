@@ -6,6 +6,7 @@ import {
   ChecksumTypeProto,
   ClientReadStatusProto,
   type DatanodeIDProto,
+  enumName,
   type LocatedBlockProto,
   OpReadBlockProto,
   Status,
@@ -177,8 +178,8 @@ export class BlockReader implements DataSocketEvents {
     const response = this.transfer.nextMessage(BlockOpResponseProto);
     if (response === null) return;
     if (response.status !== Status.SUCCESS) {
-      const name = Object.keys(Status).find((key) => Status[key as keyof typeof Status] === response.status);
-      this.fail(refusalKind(response), `${name ?? response.status}: ${response.message ?? 'no reason given'}`);
+      const name = enumName(Status, response.status);
+      this.fail(refusalKind(response), `${name}: ${response.message ?? 'no reason given'}`);
       return;
     }
     const info = response.readOpChecksumInfo;

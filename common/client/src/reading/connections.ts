@@ -1,3 +1,4 @@
+import { addToMultimap } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
 import { DataTransferHandshakeRefused } from '@rfs/protocol/sasl';
@@ -73,9 +74,7 @@ export class DatanodeReadConnections {
     };
     socket.handOver(entry);
     const address = addressOf(node);
-    const list = this.idle.get(address);
-    if (list === undefined) this.idle.set(address, [entry]);
-    else list.push(entry);
+    addToMultimap(this.idle, address, entry);
     this.idleCount++;
   }
 

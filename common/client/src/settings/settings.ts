@@ -1,59 +1,8 @@
 import { type Config, clientOptions } from '@rfs/base/config';
-import { QOP_OF_PROTECTION, type Qop } from '@rfs/protocol/sasl';
+import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 
 /** The client's settings. The table `clientOptions` has their keys and meaning. */
-export interface ClientSettings {
-  readonly connectTimeoutMs: number;
-  readonly callTimeoutMs: number;
-  readonly pingMs: number;
-  readonly silenceMs: number;
-  readonly maxResponseBytes: number;
-  /** How often to try to reach a single namenode, and the pause between attempts. */
-  readonly connectRetries: number;
-  readonly connectRetryMs: number;
-  readonly failoverAttempts: number;
-  readonly failoverSleepBaseMs: number;
-  readonly failoverSleepMaximumMs: number;
-
-  readonly blockSizeBytes: number;
-  readonly replication: number;
-  readonly bytesPerChecksum: number;
-  readonly writePacketBytes: number;
-  readonly umask: number;
-  readonly homePrefix: string;
-  /** How long the defaults from the server may be used, in ms. */
-  readonly serverDefaultsValidityMs: number;
-
-  readonly useDatanodeHostname: boolean;
-  /** Empty when connections to datanodes need no login by block token. */
-  readonly dataTransferQops: readonly Qop[];
-  readonly requiresEncryption: boolean;
-  readonly socketTimeoutMs: number;
-  readonly maximumPacketBytes: number;
-
-  readonly checksumCombineMode: 'MD5MD5CRC' | 'COMPOSITE_CRC';
-  readonly readPrefetchBytes: number;
-  readonly blockAcquireFailures: number;
-  readonly slowReplicaMs: number;
-  readonly slowInternalBlockMs: number;
-  readonly retryWindowBaseMs: number;
-  readonly lastBlockLengthRetries: number;
-  readonly lastBlockLengthRetryMs: number;
-  readonly keepaliveMs: number;
-  readonly socketCacheCapacity: number;
-
-  readonly maximumPacketsInFlight: number;
-  readonly blockWriteRetries: number;
-  readonly locateRetries: number;
-  readonly locateDelayMs: number;
-  readonly locateMaximumDelayMs: number;
-  readonly pipelineRecoveryRetries: number;
-  readonly datanodeRestartTimeoutMs: number;
-  readonly excludedNodesExpiryMs: number;
-  readonly replaceDatanode: 'DEFAULT' | 'ALWAYS' | 'NEVER';
-  readonly replaceDatanodeBestEffort: boolean;
-  readonly replaceDatanodeMinimum: number;
-}
+export type ClientSettings = Readonly<ReturnType<typeof clientSettings>>;
 
 const PREFETCHED_BLOCKS = 10;
 /** Longer than the pauses of a busy machine. Hadoop's default is shorter, but its client does not hedge by default. */
@@ -61,7 +10,7 @@ const SLOW_REPLICA_MS = 2000;
 const SLOW_INTERNAL_BLOCK_MS = 500;
 
 /** Reads the client's settings from a configuration that was loaded with `clientOptions`. */
-export function clientSettings(config: Config): ClientSettings {
+export function clientSettings(config: Config) {
   const o = clientOptions;
   return {
     connectTimeoutMs: config.get(o.rpcConnectTimeoutMs),
@@ -69,23 +18,29 @@ export function clientSettings(config: Config): ClientSettings {
     pingMs: config.get(o.rpcPingIntervalMs),
     silenceMs: config.get(o.rpcSilenceMs),
     maxResponseBytes: config.get(o.rpcMaximumResponseBytes),
+    /** How often to try to reach a single namenode, and the pause between attempts. */
     connectRetries: config.get(o.rpcConnectRetries),
     connectRetryMs: config.get(o.rpcConnectRetryMs),
     failoverAttempts: config.get(o.failoverAttempts),
     failoverSleepBaseMs: config.get(o.failoverSleepBaseMs),
     failoverSleepMaximumMs: config.get(o.failoverSleepMaximumMs),
+
     blockSizeBytes: config.get(o.blockSizeBytes),
     replication: config.get(o.replication),
     bytesPerChecksum: config.get(o.bytesPerChecksum),
     writePacketBytes: config.get(o.writePacketBytes),
     umask: umaskOf(config.get(o.umask)),
     homePrefix: config.get(o.homePrefix),
+    /** How long the defaults from the server may be used, in ms. */
     serverDefaultsValidityMs: config.get(o.serverDefaultsValidityMs),
+
     useDatanodeHostname: config.get(o.useDatanodeHostname),
+    /** Empty when connections to datanodes need no login by block token. */
     dataTransferQops: (config.get(o.dataTransferProtection) ?? []).map((level) => QOP_OF_PROTECTION[level]),
     requiresEncryption: config.get(o.encryptDataTransfer),
     socketTimeoutMs: config.get(o.socketTimeoutMs),
     maximumPacketBytes: config.get(o.dataPacketMaximumBytes),
+
     checksumCombineMode: config.get(o.checksumCombineMode),
     readPrefetchBytes: config.get(o.readPrefetchBytes) ?? PREFETCHED_BLOCKS * config.get(o.blockSizeBytes),
     blockAcquireFailures: config.get(o.blockAcquireFailures),
@@ -96,6 +51,7 @@ export function clientSettings(config: Config): ClientSettings {
     lastBlockLengthRetryMs: config.get(o.lastBlockLengthRetryMs),
     keepaliveMs: config.get(o.datanodeKeepaliveMs),
     socketCacheCapacity: config.get(o.socketCacheCapacity),
+
     maximumPacketsInFlight: config.get(o.maximumPacketsInFlight),
     blockWriteRetries: config.get(o.blockWriteRetries),
     locateRetries: config.get(o.locateFollowingBlockRetries),

@@ -5,6 +5,7 @@ import {
   ChecksumTypeProto,
   type DatanodeInfoProto,
   type ExtendedBlockProto,
+  enumName,
   OpTransferBlockProto,
   OpWriteBlockProto,
   type OpWriteBlockProto_BlockConstructionStage,
@@ -173,7 +174,7 @@ export class Pipeline implements DataSocketEvents {
       const status = statusOfAckFlag(flags[index]!);
       if (status === Status.SUCCESS) continue;
       const restarting = status === Status.OOB_RESTART;
-      const message = restarting ? 'it is restarting' : `it responded with ${statusName(status)}`;
+      const message = restarting ? 'it is restarting' : `it responded with ${enumName(Status, status)}`;
       this.break({ badIndex: index, restarting, message });
       return;
     }
@@ -194,7 +195,7 @@ export class Pipeline implements DataSocketEvents {
     const { nodes } = this.setup.targets;
     const link = response.firstBadLink ?? '';
     const index = link === '' ? 0 : nodes.findIndex(({ id }) => `${id.ipAddr}:${id.xferPort}` === link);
-    const message = `${statusName(response.status)} ${response.message ?? ''}`.trim();
+    const message = `${enumName(Status, response.status)} ${response.message ?? ''}`.trim();
     return { badIndex: Math.max(0, index), restarting: response.status === Status.OOB_RESTART, message };
   }
 
@@ -274,7 +275,7 @@ export async function transferReplica(
         transfer.push(chunk, lent);
         const response = transfer.nextMessage(BlockOpResponseProto);
         if (response?.status === Status.SUCCESS) done(undefined);
-        else if (response !== null) failWith(statusName(response.status));
+        else if (response !== null) failWith(enumName(Status, response.status));
       } catch (error) {
         if (!(error instanceof MalformedBytes)) throw error;
         failWith(error.message);
@@ -295,8 +296,4 @@ export async function transferReplica(
   } finally {
     socket.destroy();
   }
-}
-
-function statusName(status: Status): string {
-  return Object.keys(Status).find((key) => Status[key as keyof typeof Status] === status) ?? String(status);
 }

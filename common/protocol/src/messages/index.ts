@@ -16,6 +16,6 @@ export * from '../generated/rpc.js';
 export * from '../generated/security.js';
 export * from '../generated/server.js';
 export * from '../generated/xattr.js';
+export { enumName, storageTypeName } from './enum-names.js';
 export { permissionWithFlags, statusFlagsOf } from './status-flags.js';
-export { storageTypeName } from './storage-types.js';
 export { resolveTrashRoot, snapshottablePaths, trashDirectoryOf } from './trash-roots.js';

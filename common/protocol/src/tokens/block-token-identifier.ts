@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { idFromHalves, idHigh, idLow } from '@rfs/base/ids';
-import { AccessModeProto, BlockTokenSecretProto, StorageTypeProto } from '../messages/index.js';
+import { AccessModeProto, BlockTokenSecretProto, enumName, StorageTypeProto } from '../messages/index.js';
 import { parseQop, type Qop } from '../sasl/index.js';
 import { type BlockGrant, decodeBlockGrant, encodeBlockGrant } from './block-grant.js';
 import type { BlockTokenFormat } from './block-token-format.js';
@@ -35,7 +35,7 @@ export interface BlockTokenIdentifier {
 type Names<Value> = Readonly<Record<string, Value>>;
 
 /** The name of an access mode in HDFS. */
-export const accessModeName = (mode: AccessModeProto): string => nameOf(AccessModeProto, mode);
+export const accessModeName = (mode: AccessModeProto): string => enumName(AccessModeProto, mode);
 
 /** Writes the fields that the format has, byte for byte as Hadoop does. */
 export function encodeBlockTokenIdentifier(
@@ -167,14 +167,10 @@ function readString(reader: ByteReader): string {
   return length <= 0 ? '' : reader.utf8(length);
 }
 
-function nameOf<Value>(names: Names<Value>, value: Value): string {
-  return Object.keys(names).find((name) => names[name] === value) ?? String(value);
-}
-
-function writeEnums<Value>(writer: ByteWriter, names: Names<Value>, values: readonly Value[]): void {
+function writeEnums(writer: ByteWriter, names: Names<number>, values: readonly number[]): void {
   writeVariableLong(writer, values.length);
   for (const value of values) {
-    const name = nameOf(names, value);
+    const name = enumName(names, value);
     writeVariableLong(writer, name.length);
     writer.utf8(name);
   }

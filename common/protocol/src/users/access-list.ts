@@ -1,3 +1,5 @@
+import { splitCommaList } from '@rfs/base/text';
+
 /**
  * A list of users and groups in Hadoop's format (AccessControlList): users, then a space, then groups. Names are
  * separated by commas. An asterisk means everybody.
@@ -9,8 +11,8 @@ export class UserGroupAccessList {
 
   constructor(text: string) {
     const [users = '', ...groups] = text.split(' ');
-    this.users = namesOf(users);
-    this.groups = namesOf(groups.join(' '));
+    this.users = splitCommaList(users);
+    this.groups = splitCommaList(groups.join(' '));
     this.everybody = [this.users, this.groups].some((names) => names.length === 1 && names[0] === '*');
   }
 
@@ -25,11 +27,4 @@ export class UserGroupAccessList {
   hasGroupOf(groups: readonly string[]): boolean {
     return groups.some((group) => this.groups.includes(group));
   }
-}
-
-function namesOf(text: string): string[] {
-  return text
-    .split(',')
-    .map((name) => name.trim())
-    .filter((name) => name !== '');
 }

@@ -2,6 +2,7 @@ import { type Config, LDAP_GROUP_MAPPING_CLASS, userAndGroupOptions as options }
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { splitCommaList } from '@rfs/base/text';
 import type { GroupLookup } from './group-lookup.js';
 import { createLdapGroupLookup } from './ldap-groups.js';
 import { createOsGroupLookup } from './os-groups.js';
@@ -110,13 +111,7 @@ function parseOverrides(text: string): ReadonlyMap<string, readonly string[]> {
     const user = (separator < 0 ? part : part.slice(0, separator)).trim();
     if (user === '') continue;
     const groups = separator < 0 ? '' : part.slice(separator + 1);
-    users.set(
-      user,
-      groups
-        .split(',')
-        .map((group) => group.trim())
-        .filter((group) => group !== ''),
-    );
+    users.set(user, splitCommaList(groups));
   }
   return users;
 }

@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { BLAKE3_BYTES, crc32c } from '@rfs/base/checksum';
+import { addToMultimap } from '@rfs/base/collections';
 import { catchFileNotFound } from '@rfs/base/disk';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { isMediaError } from '../disk/disk-errors.js';
@@ -88,9 +89,7 @@ export class DigestCatalog {
   /** Adds a record in memory, where readers of the catalog find it until it is written. */
   appendLater(subdir: number, added: DigestCatalogRecord): void {
     const record = { ...added, digest: Buffer.from(added.digest) };
-    const records = this.unwritten.get(subdir);
-    if (records === undefined) this.unwritten.set(subdir, [record]);
-    else records.push(record);
+    addToMultimap(this.unwritten, subdir, record);
   }
 
   /** Writes the records that are only in memory, and waits for earlier writes. Records that cannot be written are dropped. */

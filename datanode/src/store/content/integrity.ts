@@ -128,22 +128,27 @@ export function longestPrefixMatchingCrc(
   return longest;
 }
 
+/** Reads until `into` is full or the file ends. Returns the number of bytes. */
+export function readFileInto(
+  file: Pick<BlockFile, 'read'>,
+  into: Uint8Array,
+  position: number,
+  client?: string,
+): Promise<number> {
+  return new Promise((resolve, reject) => {
+    file.read(into, position, (error, count) => (error === null ? resolve(count) : reject(error)), client);
+  });
+}
+
 /** Reads up to `length` bytes at `position`. */
-export function readFileRange(
+export async function readFileRange(
   file: Pick<BlockFile, 'read'>,
   length: number,
   position: number,
   client?: string,
 ): Promise<Buffer> {
   const into = Buffer.allocUnsafeSlow(length);
-  return new Promise((resolve, reject) => {
-    file.read(
-      into,
-      position,
-      (error, count) => (error === null ? resolve(into.subarray(0, count)) : reject(error)),
-      client,
-    );
-  });
+  return into.subarray(0, await readFileInto(file, into, position, client));
 }
 
 export function writeFileRange(file: BlockFile, bytes: Uint8Array, position: number): Promise<void> {

@@ -1,8 +1,8 @@
 import { Blake3 } from '@rfs/base/checksum';
 import { withOpenFile } from '../compress-dedup/data-file.js';
 import { findBadChunk } from '../content/chunk-checksums.js';
-import { writeFileRange } from '../content/integrity.js';
-import type { FileSystem, ReplicaContent } from '../disk/file-system.js';
+import { readFileInto, writeFileRange } from '../content/integrity.js';
+import type { FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { checksumBytesForData, checksumBytesPerChunk, META_HEADER_BYTES } from '../disk/meta-header.js';
 import { closeReplicaFiles, openReplicaFiles, type ReplicaFiles } from '../replica-files.js';
@@ -84,10 +84,10 @@ async function verifyOpen(
     const bytes = dataBuffer.subarray(0, length);
     const checksums = sumsBuffer.subarray(0, meta === null ? 0 : checksumBytesForData(format, length));
     await waitForJobThrottle(pace, length + checksums.length);
-    if ((await read(data, bytes, position)) < length) return damaged(`the file ends before ${endBytes}`);
+    if ((await readFileInto(data, bytes, position)) < length) return damaged(`the file ends before ${endBytes}`);
     if (meta !== null) {
       const checksumsAt = META_HEADER_BYTES + (position / chunk) * checksumBytesPerChunk(format);
-      if ((await read(meta, checksums, checksumsAt)) < checksums.length)
+      if ((await readFileInto(meta, checksums, checksumsAt)) < checksums.length)
         return damaged(`checksums from ${position} on are missing`);
       const bad = findBadChunk(format, bytes, checksums);
       if (bad >= 0) return damaged(`the chunk at ${position + bad * chunk} does not match its checksum`);
@@ -104,11 +104,4 @@ async function verifyOpen(
 
 function damaged(detail: string): ReplicaVerifyResult {
   return { kind: 'damaged', detail };
-}
-
-/** Reads until `into` is full or the file ends. Returns the number of bytes. */
-function read(file: ReplicaContent, into: Uint8Array, position: number): Promise<number> {
-  return new Promise((resolve, reject) => {
-    file.read(into, position, (error, count) => (error === null ? resolve(count) : reject(error)));
-  });
 }

@@ -1,5 +1,5 @@
 import type { DirectoryLock } from '@rfs/base/disk';
-import type { Random } from '@rfs/base/env';
+import { type Random, randomUuid } from '@rfs/base/env';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { formatProperties, parseProperties } from '@rfs/base/java-text';
 import { DigestCatalog, type DigestCatalogRecord } from '../content/digest-catalog.js';
@@ -100,7 +100,7 @@ export class StorageDirectories {
       // A volume with a newer layout must not be reported as failed, or an operator would replace its disk.
       const newer = failed.find(({ error }) => error instanceof NewerRelease);
       if (newer !== undefined) throw newer.error;
-      const uuid = commonUuid(locked) ?? newUuid(options.random);
+      const uuid = commonUuid(locked) ?? randomUuid(options.random);
       const directories: OpenDirectory[] = [];
       for (const directory of locked) {
         const error = identityError(directory, uuid, directories.map(storageOf));
@@ -197,7 +197,7 @@ export class StorageDirectories {
   ): Volume {
     const { files, random, reservation } = this.options;
     const { location, lock: directoryLock, version } = directory;
-    const storageId = version.get('storageID') ?? `DS-${newUuid(random)}`;
+    const storageId = version.get('storageID') ?? `DS-${randomUuid(random)}`;
     const directories = blockPoolDirectories(location.directory, namespace.blockPoolId);
     const catalog = new DigestCatalog(files, directories.finalized, (record) => isLive(index, record));
     return new Volume({ index, location, storageId, directories, catalog, files, directoryLock, reservation });
@@ -383,13 +383,4 @@ function identityError({ version }: OpenDirectory, uuid: string, accepted: reado
     `Found duplicated storage UUID ${storageId}, which ${duplicate.directory} has too: one is a copy of the other, or ` +
       'one disk is mounted twice',
   );
-}
-
-/** A random UUID (RFC 9562 version 4). */
-function newUuid(random: Random): string {
-  const bytes = random.bytes(16);
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
-  const hex = Buffer.from(bytes.buffer, bytes.byteOffset, 16).toString('hex');
-  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-${hex.slice(12, 16)}-${hex.slice(16, 20)}-${hex.slice(20)}`;
 }

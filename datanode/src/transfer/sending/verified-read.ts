@@ -6,6 +6,7 @@ import {
   findBadChunk,
   META_HEADER_BYTES,
   type ReadableReplica,
+  readFileInto,
 } from '../../store/index.js';
 import type { Readahead } from './readahead.js';
 
@@ -68,17 +69,12 @@ function checksumsAt(format: ChecksumFormat, position: number): number {
 }
 
 /** Resolves when `into` is full. If the file ends earlier, it is damaged. */
-function filled(file: ReadableReplica['data'], into: Uint8Array, position: number, client: string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    file.read(
-      into,
-      position,
-      (error, count) => {
-        if (error !== null) reject(error);
-        else if (count < into.length) reject(new CorruptReplica(`the file ends at ${position + count}`));
-        else resolve();
-      },
-      client,
-    );
-  });
+async function filled(
+  file: ReadableReplica['data'],
+  into: Uint8Array,
+  position: number,
+  client: string,
+): Promise<void> {
+  const count = await readFileInto(file, into, position, client);
+  if (count < into.length) throw new CorruptReplica(`the file ends at ${position + count}`);
 }

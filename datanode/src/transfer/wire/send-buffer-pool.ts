@@ -1,3 +1,5 @@
+import { addToMultimap } from '@rfs/base/collections';
+
 /** This much memory of earlier packets is kept for the next ones. */
 const MAX_KEPT_BYTES = 16 * 1024 * 1024;
 
@@ -28,8 +30,6 @@ export class SendBufferPool {
     const { length } = memory;
     if (this.keptBytes + length > MAX_KEPT_BYTES) return;
     this.keptBytes += length;
-    const same = this.free.get(length);
-    if (same === undefined) this.free.set(length, [memory]);
-    else same.push(memory);
+    addToMultimap(this.free, length, memory);
   }
 }

@@ -1,3 +1,4 @@
+import { binarySearchFirst } from '@rfs/base/collections';
 import {
   blockIdInRow,
   type Inode,
@@ -10,7 +11,7 @@ import type { ScratchDatabase, ScratchTable } from '@rfs/namenode/store';
 import { isStriped } from '@rfs/protocol/erasure-coding';
 import type { ImageReference } from '../apache/image/index.js';
 import { directoryEntriesOf } from './entries.js';
-import { binarySearchFirst, type InodeSnapshotHistories, type InodeSnapshotSpan } from './snapshot-histories.js';
+import type { InodeSnapshotHistories, InodeSnapshotSpan } from './snapshot-histories.js';
 
 /** An entry of a directory in the image. */
 export interface ImageDirectoryEntry {

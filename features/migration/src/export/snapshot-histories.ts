@@ -1,3 +1,4 @@
+import { binarySearchFirst } from '@rfs/base/collections';
 import {
   decodeRowVersion,
   entryNameInRowKey,
@@ -214,15 +215,4 @@ export class InodeSnapshotHistories {
 /** The store may reuse the bytes that it returns. */
 function copyOf(row: Uint8Array | undefined): Uint8Array | undefined {
   return row && Uint8Array.from(row);
-}
-
-/** Binary search: the index of the first element that passes a monotonic test, or the length if none does. */
-export function binarySearchFirst<T>(sorted: readonly T[], passes: (element: T) => boolean): number {
-  let [low, high] = [0, sorted.length];
-  while (low < high) {
-    const middle = (low + high) >>> 1;
-    if (passes(sorted[middle] as T)) high = middle;
-    else low = middle + 1;
-  }
-  return low;
 }

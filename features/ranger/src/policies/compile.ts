@@ -1,3 +1,4 @@
+import { splitCommaList } from '@rfs/base/text';
 import {
   type AccessPolicyRole,
   type AuditFilter,
@@ -185,12 +186,7 @@ function rolesIn(document: JsonObjectReader): AccessPolicyRole[] {
 
 /** The users, groups and roles in the settings `PREFIX.users` and so on. */
 function listedIn(config: JsonObjectReader, prefix: string): PolicyPrincipals {
-  const listed = (kind: string): string[] =>
-    config
-      .text(`${prefix}.${kind}`)
-      .split(',')
-      .map((name) => name.trim())
-      .filter((name) => name !== '');
+  const listed = (kind: string): string[] => splitCommaList(config.text(`${prefix}.${kind}`));
   return { users: listed('users'), groups: listed('groups'), roles: listed('roles') };
 }
 

@@ -1,21 +1,5 @@
-import {
-  ACCESS_BITS,
-  type AccessPolicyVerdict,
-  type AccessRequest,
-  type AuditFilter,
-  createPolicyPathMatcher,
-  type PolicyEngine,
-} from '@rfs/namenode/policy-engine';
-
-/** A check of permissions, and its outcome. */
-export interface AuditedDecision {
-  readonly request: AccessRequest;
-  /** The path of the call. The request may be about one of its ancestors. */
-  readonly resource: string;
-  readonly allowed: boolean;
-  /** Undefined if no policy has decided. */
-  readonly verdict: AccessPolicyVerdict | undefined;
-}
+import type { AccessDecision } from '@rfs/namenode/namespace';
+import { ACCESS_BITS, type AuditFilter, createPolicyPathMatcher, type PolicyEngine } from '@rfs/namenode/policy-engine';
 
 export interface AuditAgentIdentity {
   readonly hostName: string;
@@ -45,7 +29,7 @@ export class RangerAuditFormatter {
   lineOf(
     engine: PolicyEngine,
     operation: string,
-    decision: AuditedDecision,
+    decision: AccessDecision,
     callerContext?: string,
   ): string | undefined {
     const { resource, allowed, verdict } = decision;
@@ -85,7 +69,7 @@ export class RangerAuditFormatter {
   }
 
   /** RangerAuditPolicyEvaluator */
-  private matches(filter: AuditFilter, engine: PolicyEngine, operation: string, decision: AuditedDecision): boolean {
+  private matches(filter: AuditFilter, engine: PolicyEngine, operation: string, decision: AccessDecision): boolean {
     const { result, users, groups, roles, actions, access, resource } = filter;
     const { request, allowed } = decision;
     if (result !== '' && result !== (allowed ? 'ALLOWED' : 'DENIED')) return false;

@@ -30,6 +30,7 @@ const STEP_BUDGET = 200;
 export interface FsckOutputStream {
   /** Returns false on backpressure. The writer must then wait for `onceReady`. */
   write(text: string): boolean;
+  /** Calls `resume` when more can be written, or when the reader has disconnected. */
   onceReady(resume: () => void): void;
   end(): void;
   /** The reader has disconnected. */

@@ -1,5 +1,6 @@
 import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
+import { addToMultimap } from '@rfs/base/collections';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import { type BlockManagerConfig, heartbeatExpiryMs } from '../config.js';
 import type {
@@ -10,7 +11,7 @@ import type {
   StorageDescription,
 } from '../types.js';
 import { Datanode, DatanodeStorageInfo, DEFAULT_RACK, type Rack } from './datanode.js';
-import { addToMultimap, removeFromMultimap } from './list-helpers.js';
+import { removeFromMultimap } from './list-helpers.js';
 import type { DatanodeLiveness } from './liveness.js';
 import { listSilentDatanodes } from './silent-datanodes.js';
 import type { StorageTable } from './storage-table.js';

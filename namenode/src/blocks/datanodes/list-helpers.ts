@@ -6,13 +6,6 @@ export function swapRemove<T>(list: T[], item: T): void {
   if (at < list.length) list[at] = last;
 }
 
-/** Adds an item to the list of a key. */
-export function addToMultimap<K, T>(lists: Map<K, T[]>, key: K, item: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
-}
-
 /** Removes an item from the unordered list of a key, and the key with its last item. */
 export function removeFromMultimap<K, T>(lists: Map<K, T[]>, key: K, item: T): void {
   const list = lists.get(key) ?? [];

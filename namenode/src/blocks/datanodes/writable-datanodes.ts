@@ -1,7 +1,7 @@
-import { pushAll } from '@rfs/base/collections';
+import { addToMultimap, pushAll } from '@rfs/base/collections';
 import type { StorageType } from '../types.js';
 import type { Datanode, Rack } from './datanode.js';
-import { addToMultimap, removeFromMultimap, swapRemove } from './list-helpers.js';
+import { removeFromMultimap, swapRemove } from './list-helpers.js';
 
 /** Up to this many datanodes are listed, because random draws from a large cluster would rarely find them. */
 export const MAX_LISTED_WRITABLE_DATANODES = 128;

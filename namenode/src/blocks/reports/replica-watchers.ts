@@ -1,3 +1,4 @@
+import { addToMultimap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import type { ReplicaReportWatcher } from '../types.js';
 
@@ -10,9 +11,7 @@ export class ReplicaReportWatchers {
   }
 
   add(block: BlockId, watcher: ReplicaReportWatcher): void {
-    const list = this.byBlock.get(block);
-    if (list === undefined) this.byBlock.set(block, [watcher]);
-    else list.push(watcher);
+    addToMultimap(this.byBlock, block, watcher);
   }
 
   remove(block: BlockId, watcher: ReplicaReportWatcher): void {

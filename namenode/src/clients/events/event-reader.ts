@@ -1,3 +1,4 @@
+import { binarySearchFirst } from '@rfs/base/collections';
 import { isPathWithin } from '@rfs/base/text';
 import {
   Access,
@@ -90,7 +91,8 @@ export class ChangeFeedReader {
       const page = this.pages.read(this.next);
       if (page === undefined) return undefined;
       const { appliedIndex: index } = this.machine;
-      const [start, count] = [firstFrom(page.events, this.next), page.events.length];
+      const start = binarySearchFirst(page.events, ({ event }) => event.index >= this.next);
+      const count = page.events.length;
       const { revision } = page;
       const next = Math.max(this.next, page.next);
       const known = cachedTexts.get(page)?.get(this.cacheKey);
@@ -229,18 +231,6 @@ export class ChangeFeedReader {
     }
     return mayDiscoverByListing(tree, this.query.caller, at);
   }
-}
-
-/** The number of the first event with at least this index. */
-function firstFrom(events: readonly DecodedChangeEvent[], index: number): number {
-  let low = 0;
-  let high = events.length;
-  while (low < high) {
-    const middle = (low + high) >> 1;
-    if ((events[middle] as DecodedChangeEvent).event.index < index) low = middle + 1;
-    else high = middle;
-  }
-  return low;
 }
 
 /** A directory above `below` concerns it when it is moved or deleted. An empty path is hidden, and concerns nothing. */

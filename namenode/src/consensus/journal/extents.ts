@@ -1,3 +1,4 @@
+import { binarySearchFirst } from '@rfs/base/collections';
 import type { DiskFile } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { JournalSegmentHeader } from './format.js';
@@ -39,16 +40,8 @@ export class JournalExtentIndex {
 
   /** The extent with `index`, or undefined. */
   find(index: LogIndex): JournalExtent | undefined {
-    let low = 0;
-    let high = this.items.length - 1;
-    while (low <= high) {
-      const middle = (low + high) >>> 1;
-      const extent = this.items[middle]!;
-      if (index < extent.first) high = middle - 1;
-      else if (index > extent.last) low = middle + 1;
-      else return extent;
-    }
-    return undefined;
+    const extent = this.items[binarySearchFirst(this.items, ({ last }) => index <= last)];
+    return extent !== undefined && extent.first <= index ? extent : undefined;
   }
 
   /** Adds entries, replacing all entries at or above `first`. */

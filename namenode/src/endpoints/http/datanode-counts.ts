@@ -2,23 +2,9 @@ import type { JmxObject } from '@rfs/base/jmx';
 import type { DatanodeStatusSnapshot } from './namenode-view.js';
 
 /** The numbers of datanodes and volumes by condition. Several beans contain them. */
-export interface DatanodeCounts {
-  readonly live: number;
-  readonly dead: number;
-  readonly inService: number;
-  readonly decommissionedLive: number;
-  readonly decommissionedDead: number;
-  readonly decommissioning: number;
-  readonly maintenanceLive: number;
-  readonly maintenanceDead: number;
-  readonly enteringMaintenance: number;
-  readonly stale: number;
-  readonly staleStorages: number;
-  readonly failedVolumes: number;
-  readonly lostBytes: number;
-}
+export type DatanodeCounts = Readonly<ReturnType<typeof countDatanodes>>;
 
-export function countDatanodes(datanodes: readonly DatanodeStatusSnapshot[]): DatanodeCounts {
+export function countDatanodes(datanodes: readonly DatanodeStatusSnapshot[]) {
   const live = datanodes.filter((node) => node.alive);
   const dead = datanodes.filter((node) => !node.alive);
   const among = (nodes: readonly DatanodeStatusSnapshot[], state: DatanodeStatusSnapshot['adminState']): number =>

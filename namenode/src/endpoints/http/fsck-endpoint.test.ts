@@ -6,7 +6,8 @@ import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { HttpAuthenticator } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
-import { type FsckEndpointOptions, fsckEndpoint, openNamenodeHttpPort, type TextResponseStream } from './index.js';
+import type { FsckOutputStream } from '../../admin/index.js';
+import { type FsckEndpointOptions, fsckEndpoint, openNamenodeHttpPort } from './index.js';
 
 async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start']) {
   const endpoint = await openNamenodeHttpPort({
@@ -23,7 +24,7 @@ async function openEndpoint(t: TestContext, start: FsckEndpointOptions['start'])
 
 test('the fsck endpoint passes the caller and the parameters to fsck, and responds with its output', async (t) => {
   const requested: string[] = [];
-  const start = (request: { parameters: URLSearchParams; identity: Identity }, output: TextResponseStream): void => {
+  const start = (request: { parameters: URLSearchParams; identity: Identity }, output: FsckOutputStream): void => {
     requested.push(`${request.identity.user} ${request.identity.clientAddress} ${request.parameters.get('path')}`);
     output.write('first\n');
     output.write('the filesystem is HEALTHY');

@@ -2,7 +2,7 @@ import type { ServerResponse } from 'node:http';
 import { isFromBrowser } from '@rfs/base/http';
 import { type HttpPlugin, httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
-import type { FsckNameservices, FsckRequest } from '../../admin/index.js';
+import type { FsckNameservices, FsckOutputStream, FsckRequest } from '../../admin/index.js';
 import type { PathNameserviceScope } from '../../federation/index.js';
 import {
   identityForPermissionChecks,
@@ -11,18 +11,8 @@ import {
 } from '../nameservice-http-client.js';
 import { COMMON_HTTP_RESPONSE_HEADERS } from './server.js';
 
-/** Receives the text of a response, at the speed of the reader. */
-export interface TextResponseStream {
-  /** Returns false on backpressure. The writer must then wait for `onceReady`. */
-  write(text: string): boolean;
-  /** Calls `resume` when more can be written, or when the reader has disconnected. */
-  onceReady(resume: () => void): void;
-  end(): void;
-  readonly closed: boolean;
-}
-
 export interface FsckEndpointOptions {
-  readonly start: (request: FsckRequest, output: TextResponseStream) => void;
+  readonly start: (request: FsckRequest, output: FsckOutputStream) => void;
   readonly nameservices?: NameserviceHttpClient;
 }
 
@@ -96,7 +86,7 @@ function partsOf(
   };
 }
 
-function outputTo(response: ServerResponse): TextResponseStream {
+function outputTo(response: ServerResponse): FsckOutputStream {
   return {
     get closed(): boolean {
       return response.destroyed;

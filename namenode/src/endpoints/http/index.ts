@@ -1,5 +1,5 @@
 export { callQueueBeans } from './call-queue-beans.js';
-export { type FsckEndpointOptions, fsckEndpoint, type TextResponseStream } from './fsck-endpoint.js';
+export { type FsckEndpointOptions, fsckEndpoint } from './fsck-endpoint.js';
 export { confAndTopologyPages } from './hadoop-pages.js';
 export type {
   AccessPolicyStatus,

@@ -1,5 +1,5 @@
 import { assert } from '@rfs/base/assert';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { orThrow } from '@rfs/base/failure';
 import { type BlockId, LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import type { Store } from '@rfs/base/store';
 import { blockGroupNumberOf, isStripedId } from '@rfs/protocol/erasure-coding';
@@ -77,9 +77,7 @@ export class NamespaceImportLoader {
 
   /** Applies a command as the superuser, and returns its reply. Throws FailureError for a refusal. */
   run<K extends CommandKind>(kind: K, message: CommandMessage<K>): unknown {
-    const reply = commandDefinitionOf(kind).apply(this.context as NamespaceOpContext, message);
-    if (isFailure(reply)) throw new FailureError(reply);
-    return reply;
+    return orThrow(commandDefinitionOf(kind).apply(this.context as NamespaceOpContext, message));
   }
 
   /**

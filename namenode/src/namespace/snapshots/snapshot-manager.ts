@@ -1,4 +1,5 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { binarySearchFirst } from '@rfs/base/collections';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import type { SnapshotSpan } from '../inodes/snapshot-spans.js';
 import { idInRowKey, type RowKeyBuilder, TablePrefix, tableKeyBounds } from '../rows/keys.js';
@@ -187,17 +188,10 @@ export class SnapshotManager {
 
   /** The newest snapshot for which a condition is true. The condition must also be true for all older snapshots. */
   private newestWhere(holds: (snapshot: Snapshot) => boolean): number {
-    let low = 0;
-    let high = this.all.length;
-    const newest = this.all[high - 1];
+    const newest = this.all.at(-1);
     // PERF: most changed inodes are newer than all snapshots.
     if (newest === undefined || holds(newest)) return newest?.number ?? 0;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (holds(this.all[middle] as Snapshot)) low = middle + 1;
-      else high = middle;
-    }
-    return this.all[low - 1]?.number ?? 0;
+    return this.all[binarySearchFirst(this.all, (snapshot) => !holds(snapshot)) - 1]?.number ?? 0;
   }
 }
 

@@ -1,4 +1,4 @@
-import type { Clock, Random } from '@rfs/base/env';
+import { type Clock, type Random, randomUuid } from '@rfs/base/env';
 
 /** The identity of a cluster. It is the first entry of its log, and it is the same on every node and never changes. */
 export interface ClusterIdentity {
@@ -22,18 +22,9 @@ const THIRTY_ONE_BITS = 0x7fffffff;
 export function createClusterIdentity(clock: Clock, random: Random, address: string): ClusterIdentity {
   const creationTimeMs = clock.nowMs();
   return {
-    clusterId: `CID-${uuid(random)}`,
+    clusterId: `CID-${randomUuid(random)}`,
     namespaceId: 1 + random.below(THIRTY_ONE_BITS - 1),
     blockPoolId: `BP-${random.below(THIRTY_ONE_BITS)}-${address}-${creationTimeMs}`,
     creationTimeMs,
   };
-}
-
-/** A random UUID (RFC 9562, version 4). */
-function uuid(random: Random): string {
-  const bytes = Buffer.from(random.bytes(16));
-  bytes[6] = (bytes[6]! & 0x0f) | 0x40;
-  bytes[8] = (bytes[8]! & 0x3f) | 0x80;
-  const hex = bytes.toString('hex');
-  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
 }

@@ -69,6 +69,7 @@ export const clusterOverviewSchema = Type.Object({
   release: stringSchema,
   startedMs: countSchema,
   answeredBy: stringSchema,
+  /** Null when the namenode that has answered knows no leader. */
   leader: nullableSchema(stringSchema),
   /** The nameservice of `namenodes`; null unless there are several nameservices. */
   nameservice: nullableSchema(stringSchema),

@@ -1,3 +1,4 @@
+import { splitCommaList } from '@rfs/base/text';
 import type { BalancingPolicy } from './planner/index.js';
 
 /** The arguments of `rfs balancer`. */
@@ -68,7 +69,7 @@ export function parseBalancerArgs(args: readonly string[]): BalancerArgs {
   };
   const nodes = (name: string): BalancerHostListArgs => {
     const word = value(name);
-    return word.toLowerCase() === '-f' ? { file: value(`${name} -f`) } : { hosts: listOf(word) };
+    return word.toLowerCase() === '-f' ? { file: value(`${name} -f`) } : { hosts: splitCommaList(word) };
   };
   const take: Readonly<Record<string, (name: string) => void>> = {
     '-threshold': (name) => {
@@ -87,7 +88,7 @@ export function parseBalancerArgs(args: readonly string[]): BalancerArgs {
       sources = nodes(name);
     },
     '-blockpools': (name) => {
-      blockPools = listOf(value(name));
+      blockPools = splitCommaList(value(name));
     },
     '-idleiterations': (name) => {
       idleIterations = wholeOf(name, value(name));
@@ -133,11 +134,4 @@ function policyOf(word: string): BalancingPolicy {
 function wholeOf(name: string, word: string): number {
   if (/^[+-]?[0-9]{1,15}$/.test(word)) return Number(word);
   throw new BalancerArgumentError(`${name} must be an integer, not ${word}`);
-}
-
-function listOf(word: string): string[] {
-  return word
-    .split(',')
-    .map((each) => each.trim())
-    .filter((each) => each !== '');
 }

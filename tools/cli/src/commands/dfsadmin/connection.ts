@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { hdfsAuthority } from '@rfs/base/address';
 import type { Address, Config } from '@rfs/base/config';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { orThrow } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { NamenodeConnector } from '@rfs/client/data-movement';
 import { HttpClient, type NamenodeHttpContext } from '@rfs/client/http';
@@ -153,9 +153,7 @@ export class DfsAdminClient {
       ...timing,
     });
     this.open.push(client);
-    const result = await callAsync(client, protocol, method, request);
-    if (isFailure(result)) throw new FailureError(result);
-    return result;
+    return orThrow(await callAsync(client, protocol, method, request));
   }
 
   close(): void {

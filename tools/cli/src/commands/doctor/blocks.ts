@@ -2,6 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, DfsClient } from '@rfs/client/dfs';
+import type { DatanodeJson } from '@rfs/namenode/endpoints';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   adviceFinding,
@@ -10,7 +11,6 @@ import {
   inconclusiveFinding,
   okFinding,
 } from '../../contract/index.js';
-import type { ListedDatanode } from './cluster.js';
 import { errorFirstLine, pickDatanodesToProbe, withProbeTimeout } from './probes.js';
 
 const BLOCK_BYTES = 4096;
@@ -31,7 +31,7 @@ export interface BlockProbeDeps {
  * directory, which is deleted afterwards.
  */
 export async function probeBlockReadWrite(
-  datanodes: readonly ListedDatanode[],
+  datanodes: readonly DatanodeJson[],
   deps: BlockProbeDeps,
 ): Promise<DoctorFinding[]> {
   const { client, clock, random } = deps;
@@ -85,7 +85,7 @@ async function makeDirectory({ client, clock, random }: BlockProbeDeps): Promise
 
 async function checkDatanode(
   path: string,
-  { name }: ListedDatanode,
+  { name }: DatanodeJson,
   deps: BlockProbeDeps,
 ): Promise<DoctorFinding | undefined> {
   const holders = await roundTrip(path, { replication: 1, favoredNodes: [name] }, deps);

@@ -3,6 +3,7 @@ import { pushAll } from '@rfs/base/collections';
 import { remoteStoreWarning } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { configuredHttpAddresses, describeFetchError, type HttpClient, parseRemoteException } from '@rfs/client/http';
+import type { ClusterOverview, ClusterStatusMessage, DatanodeJson } from '@rfs/namenode/endpoints';
 import {
   adviceFinding,
   type DoctorFinding,
@@ -32,48 +33,6 @@ const NO_LEADER = inconclusiveFinding(
   'The checks that need an active namenode, such as writes and block I/O, were skipped.',
 );
 
-/** The parts of `GET /api/v1/overview` that are read here. */
-export interface ClusterOverviewResponse {
-  readonly atMs: number;
-  /** Null when the namenode that has answered knows no leader. */
-  readonly leader: string | null;
-  readonly namenodes: readonly { readonly name: string; readonly rpc: string; readonly url: string }[];
-  readonly store?: {
-    readonly url: string;
-    readonly available: boolean;
-    readonly checkpointLag: number;
-    readonly cacheHitPercent: number;
-    readonly readMs: number;
-  } | null;
-  readonly backups?: { readonly directory: string; readonly ageMs: number | null } | null;
-  readonly policies?: { readonly version: number; readonly count: number; readonly ageMs: number } | null;
-  readonly deleted?: { readonly retentionMs: number; readonly spaceBytes: number; readonly isSpaceLow: boolean };
-  readonly safeMode?: object | null;
-  readonly blocksKnown?: boolean;
-  readonly tolerance?: { readonly namenodes: number | null; readonly text: string };
-  readonly state: {
-    readonly sentences: readonly {
-      readonly kind: string;
-      readonly level: string;
-      /** `{since}` stands for the time of `sinceMs`. */
-      readonly text: string;
-      readonly sinceMs: number | null;
-      readonly advice?: { readonly text: string; readonly commands: readonly string[] } | null;
-    }[];
-  };
-}
-
-/** The parts of an entry of `GET /api/v1/datanodes` that are read here. */
-export interface ListedDatanode {
-  /** The address of its data port. */
-  readonly name: string;
-  readonly state: string;
-  readonly admin: string;
-  readonly stopping: boolean;
-  readonly url: string;
-  readonly hostName: string;
-}
-
 /**
  * Asks each namenode for the state of the cluster, and compares its clock with the one of this machine.
  * @param requestFromLeader the checks that need a leader; called only when there is one
@@ -85,12 +44,12 @@ export async function checkCluster(
   requestFromLeader: (isInSafeMode: boolean) => Promise<readonly DoctorFinding[]>,
 ): Promise<readonly DoctorFinding[]> {
   const found: DoctorFinding[] = [];
-  let overview: ClusterOverviewResponse | undefined;
+  let overview: ClusterOverview | undefined;
   const answers = await Promise.all(
     configuredHttpAddresses(authority, client.options.config).map(async (address) => {
       const beganMs = clock.nowMs();
       const url = client.urlOf(address, '/api/v1/overview');
-      const answer = await ask<ClusterOverviewResponse>(client, url);
+      const answer = await ask<ClusterOverview>(client, url);
       const endedMs = clock.nowMs();
       return { name: url.origin, answer, middleMs: (beganMs + endedMs) / 2, uncertaintyMs: (endedMs - beganMs) / 2 };
     }),
@@ -112,7 +71,7 @@ export async function checkCluster(
   if (overview === undefined) return found;
   return [
     ...found,
-    ...statusMessageFindings(overview),
+    ...statusMessageFindings(overview.state.sentences),
     ...toleranceOf(overview),
     ...answers.flatMap(({ answer }) =>
       typeof answer === 'string' || answer === overview ? [] : nameDirectoriesOf(answer),
@@ -140,10 +99,10 @@ export async function httpsPortsOf(authority: string, client: HttpClient): Promi
 }
 
 /** All datanodes; empty if no namenode lists them. */
-export async function fetchDatanodes(authority: string, client: HttpClient): Promise<readonly ListedDatanode[]> {
+export async function fetchDatanodes(authority: string, client: HttpClient): Promise<readonly DatanodeJson[]> {
   const namenodes = configuredHttpAddresses(authority, client.options.config);
   const answers = await Promise.all(
-    namenodes.map((at) => ask<{ datanodes: ListedDatanode[] }>(client, client.urlOf(at, '/api/v1/datanodes'))),
+    namenodes.map((at) => ask<{ datanodes: DatanodeJson[] }>(client, client.urlOf(at, '/api/v1/datanodes'))),
   );
   return answers.find((answer) => typeof answer !== 'string')?.datanodes ?? [];
 }
@@ -166,7 +125,7 @@ export async function fetchLiveDatanodePorts(authority: string, client: HttpClie
 export function unreachableNamenodeFinding(
   name: string,
   reason: string,
-  members: ClusterOverviewResponse['namenodes'] | undefined,
+  members: readonly Pick<ClusterOverview['namenodes'][number], 'name' | 'rpc' | 'url'>[] | undefined,
 ): DoctorFinding {
   if (members === undefined || members.length === 0 || members.some(({ url }) => url === name)) {
     return errorFinding(
@@ -195,7 +154,7 @@ export function clockSkewFinding(name: string, aheadMs: number, uncertaintyMs: n
 }
 
 /** The findings for the namenode's own status messages. */
-export function statusMessageFindings({ state: { sentences } }: ClusterOverviewResponse): readonly DoctorFinding[] {
+export function statusMessageFindings(sentences: readonly ClusterStatusMessage[]): readonly DoctorFinding[] {
   return sentences.map(({ kind, level, text, sinceMs, advice: step }) => {
     const said = sinceMs === null ? text : text.replace('{since}', new Date(sinceMs).toLocaleString('sv'));
     // Blocks that are queued while no replication is running may never be repaired.
@@ -207,22 +166,21 @@ export function statusMessageFindings({ state: { sentences } }: ClusterOverviewR
   });
 }
 
-function toleranceOf({ tolerance, blocksKnown }: ClusterOverviewResponse): readonly DoctorFinding[] {
-  if (tolerance === undefined) return [];
+function toleranceOf({ tolerance, blocksKnown }: ClusterOverview): readonly DoctorFinding[] {
   return [
     blocksKnown && tolerance.namenodes !== null ? okFinding(tolerance.text) : inconclusiveFinding(tolerance.text),
   ];
 }
 
 /** Each namenode knows only about its own directories. */
-function nameDirectoriesOf(overview: ClusterOverviewResponse): readonly DoctorFinding[] {
+function nameDirectoriesOf(overview: ClusterOverview): readonly DoctorFinding[] {
   const sentences = overview.state.sentences.filter(({ kind }) => kind === 'name-directory-failed');
-  return statusMessageFindings({ ...overview, state: { sentences } });
+  return statusMessageFindings(sentences);
 }
 
 /** Without retention and without retained data there is no finding, because that is the default. */
-function retentionOf({ deleted }: ClusterOverviewResponse): readonly DoctorFinding[] {
-  if (deleted === undefined || deleted.retentionMs + deleted.spaceBytes === 0) return [];
+function retentionOf({ deleted }: ClusterOverview): readonly DoctorFinding[] {
+  if (deleted.retentionMs + deleted.spaceBytes === 0) return [];
   if (deleted.isSpaceLow) {
     const text =
       'The datanodes have so little free space that deleted files are purged early, and cannot be undeleted.';
@@ -236,7 +194,7 @@ function retentionOf({ deleted }: ClusterOverviewResponse): readonly DoctorFindi
 }
 
 /** The finding about the remote store. An unavailable store is already covered by a status message of the namenode. */
-function storeOf({ store }: ClusterOverviewResponse): readonly DoctorFinding[] {
+function storeOf({ store }: ClusterOverview): readonly DoctorFinding[] {
   if (!store?.available) return [];
   const { url, checkpointLag, cacheHitPercent, readMs } = store;
   return [
@@ -246,7 +204,7 @@ function storeOf({ store }: ClusterOverviewResponse): readonly DoctorFinding[] {
   ];
 }
 
-export function experimentalStoreFindings({ store }: Pick<ClusterOverviewResponse, 'store'>): readonly DoctorFinding[] {
+export function experimentalStoreFindings({ store }: Pick<ClusterOverview, 'store'>): readonly DoctorFinding[] {
   const warning = remoteStoreWarning(store?.url ?? '');
   if (warning === undefined) return [];
   return [adviceFinding(`${warning}.`, 'Take backups with rfs backup. They can be restored into any store.')];
@@ -256,7 +214,7 @@ export function experimentalStoreFindings({ store }: Pick<ClusterOverviewRespons
  * The findings about the access policies. Missing or outdated policies are already covered by a status message of the
  * namenode.
  */
-function policiesOf({ policies, state }: ClusterOverviewResponse): readonly DoctorFinding[] {
+function policiesOf({ policies, state }: ClusterOverview): readonly DoctorFinding[] {
   if (!policies || state.sentences.some(({ kind }) => ['policies-old', 'policies-unmanaged'].includes(kind))) return [];
   const { count, version, ageMs } = policies;
   return [
@@ -274,7 +232,7 @@ export function backupFindings({
   backups,
   leader,
   state,
-}: Pick<ClusterOverviewResponse, 'backups' | 'leader' | 'state'>): readonly DoctorFinding[] {
+}: Pick<ClusterOverview, 'backups' | 'leader' | 'state'>): readonly DoctorFinding[] {
   if (!backups || leader === null || state.sentences.some(({ kind }) => kind === 'backup-late')) return [];
   const { directory, ageMs } = backups;
   if (ageMs === null)
@@ -287,7 +245,7 @@ export function backupFindings({
  * its namenodes is far behind.
  */
 export function storeMismatchFindings(
-  answers: readonly { name: string; answer: ClusterOverviewResponse | string }[],
+  answers: readonly { name: string; answer: Pick<ClusterOverview, 'store'> | string }[],
 ): readonly DoctorFinding[] {
   const stores = answers.flatMap(({ name, answer }) =>
     typeof answer === 'string' ? [] : [{ name, url: answer.store?.url ?? 'its own directory' }],

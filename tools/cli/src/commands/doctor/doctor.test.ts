@@ -80,14 +80,14 @@ test("doctor warns of clock skew above one second, and reports a namenode's urge
   assert.equal(clockSkewFinding('http://nn1:9870', -900, 5).level, 'fine');
   assert.match(clockSkewFinding('http://nn1:9870', -2500, 5).text, /nn1:9870 is 2.5 s behind/);
   assert.equal(clockSkewFinding('http://nn1:9870', -2500, 2000).level, 'fine', 'the answer was too slow to know');
-  const sentences = ['ok', 'healing', 'warning', 'danger'].map((level) => ({
+  const sentences = (['ok', 'healing', 'warning', 'danger'] as const).map((level) => ({
     kind: 'member-missing',
     level,
     text: `${level} since {since}`,
     sinceMs: 0,
     advice: { text: 'Run:', commands: ['rfs doctor', 'rfs fsck /'] },
   }));
-  const found = statusMessageFindings({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
+  const found = statusMessageFindings(sentences);
   assert.deepEqual(levels(found), ['fine', 'fine', 'advice', 'error']);
   assert.match(found[2]?.text ?? '', /^warning since 19(69|70)-/);
   assert.equal(found[2]?.next, 'Run:\n  rfs doctor\n  rfs fsck /', 'each command can be copied as a line');
@@ -96,18 +96,26 @@ test("doctor warns of clock skew above one second, and reports a namenode's urge
 test('it is an error when the namenode does not know whether all data is there', () => {
   const sentences = ['starting', 'blocks-unchecked', 'blocks-stale'].map((kind) => ({
     kind,
-    level: 'warning',
+    level: 'warning' as const,
     text: '',
     sinceMs: null,
+    advice: null,
   }));
-  const found = statusMessageFindings({ atMs: 0, leader: 'nn1', namenodes: [], state: { sentences } });
+  const found = statusMessageFindings(sentences);
   assert.deepEqual(levels(found), ['error', 'error', 'error']);
 });
 
 test('doctor reports a namenode that does not use the same store as the others', () => {
-  const answer = { atMs: 0, leader: 'nn1', namenodes: [], state: { sentences: [] } };
-  const store = { url: 'tikv://pd/main', available: true, checkpointLag: 0, cacheHitPercent: 0, readMs: 0 };
-  const remote = { name: 'nn1', answer: { ...answer, store } };
+  const answer = { store: null };
+  const store = {
+    url: 'tikv://pd/main',
+    available: true,
+    checkpointLag: 0,
+    cacheHitPercent: 0,
+    readMs: 0,
+    checkpointMs: 0,
+  };
+  const remote = { name: 'nn1', answer: { store } };
   assert.deepEqual(storeMismatchFindings([remote, remote, { name: 'nn3', answer: 'timeout' }]), []);
   const [found] = storeMismatchFindings([remote, { name: 'nn2', answer }]);
   assert.match(found?.text ?? '', /nn1 uses tikv:\/\/pd\/main, nn2 uses its own directory/);
@@ -207,13 +215,16 @@ test('doctor reports mixed releases, and attributes no release to an unresponsiv
 });
 
 test('only TiKV is called experimental', () => {
-  const facts = { available: true, checkpointLag: 0, cacheHitPercent: 100, readMs: 1 };
+  const facts = { available: true, checkpointLag: 0, cacheHitPercent: 100, readMs: 1, checkpointMs: 0 };
   const levelsAt = (url: string) => levels(experimentalStoreFindings({ store: { ...facts, url } }));
   assert.deepEqual([levelsAt('tikv://pd/main'), levelsAt('postgres://db/rfs')], [['advice'], []]);
 });
 
 test("doctor does not trust a leaderless follower's report that there is no backup", () => {
-  const overview = { backups: { directory: '/backups', ageMs: null }, state: { sentences: [] } };
+  const overview = {
+    backups: { directory: '/backups', ageMs: null },
+    state: { level: 'ok' as const, text: '', sentences: [], next: null },
+  };
   assert.deepEqual(levels(backupFindings({ ...overview, leader: 'nn1' })), ['advice']);
   assert.deepEqual(backupFindings({ ...overview, leader: null }), []);
 });
@@ -228,7 +239,7 @@ test('the unknown name of a datanode is an error for a client that connects by n
     { name: '10.0.0.2:9866', hostName: 'wrong', state: 'live' },
     { name: '10.0.0.3:9866', hostName: 'removed', state: 'dead' },
     { name: '127.0.0.1:9866', hostName: 'laptop', state: 'live' },
-  ];
+  ] as const;
   for (const connectsByName of [true, false]) {
     const found = await checkDatanodeHostNames(datanodes, connectsByName, network, new VirtualClock());
     assert.deepEqual(

@@ -2,8 +2,8 @@ import { once } from 'node:events';
 import { type Address, formatAddress, isIpAddress, isLoopback, requireAddress } from '@rfs/base/address';
 import type { Clock } from '@rfs/base/env';
 import { connectTcp, resolveUncached } from '@rfs/base/network';
+import type { DatanodeJson } from '@rfs/namenode/endpoints';
 import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
-import type { ListedDatanode } from './cluster.js';
 
 /**
  * The duration from which a lookup counts as slow. A name server responds in milliseconds, and the C library waits for
@@ -53,7 +53,7 @@ export async function checkHostNames(
  * @param connectsByName dfs.client.use.datanode.hostname. Without it, no problem is an error
  */
 export async function checkDatanodeHostNames(
-  datanodes: readonly Pick<ListedDatanode, 'name' | 'hostName' | 'state'>[],
+  datanodes: readonly Pick<DatanodeJson, 'name' | 'hostName' | 'state'>[],
   connectsByName: boolean,
   network: NetworkProbe,
   clock: Clock,

@@ -1,7 +1,7 @@
 import { formatAddress, hdfsAuthority, requireAddress } from '@rfs/base/address';
 import { type Config, clientOptions } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { FailureError, orThrow } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
 import { raftGroupProtocol } from '@rfs/namenode/consensus/peers';
@@ -157,9 +157,7 @@ export class RaftGroupAdminClient {
     request: MessageOf<Methods[Name]['request']>,
     timeoutMs: number,
   ): Promise<MessageOf<Methods[Name]['response']>> {
-    const result = await callAsync(this.clientOf(rpc, protocol), protocol, method, request, { timeoutMs });
-    if (isFailure(result)) throw new FailureError(result);
-    return result;
+    return orThrow(await callAsync(this.clientOf(rpc, protocol), protocol, method, request, { timeoutMs }));
   }
 
   private clientOf(rpc: string, protocol: { readonly name: string }): ReconnectingRpcClient {

@@ -1,3 +1,4 @@
+import { addToMultimap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type {
@@ -42,9 +43,7 @@ export class BalancerSourceNode {
 export function groupBalancingTasksBySource(tasks: readonly BalancingTask[]): BalancerSourceNode[] {
   const bySource = new Map<StorageGroup, BalancingTask[]>();
   for (const task of tasks) {
-    const own = bySource.get(task.source);
-    if (own === undefined) bySource.set(task.source, [task]);
-    else own.push(task);
+    addToMultimap(bySource, task.source, task);
   }
   return [...bySource].map(([source, own]) => new BalancerSourceNode(source, own));
 }

@@ -6,3 +6,8 @@ const NAMES = new Map<number, string>(Object.entries(StorageTypeProto).map(([nam
 export function storageTypeName(type: number): string {
   return NAMES.get(type) ?? String(type);
 }
+
+/** The Java name of an enum value, or its number if it is unknown. */
+export function enumName(values: Readonly<Record<string, number>>, value: number): string {
+  return Object.keys(values).find((name) => values[name] === value) ?? String(value);
+}
