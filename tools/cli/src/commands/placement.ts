@@ -1,8 +1,7 @@
 import { seededRandom } from '@rfs/base/system';
 import { type PlacementSimulationResult, simulatePlacement } from '@rfs/namenode/blocks';
 import yargs from 'yargs';
-import type { Command } from '../contract/index.js';
-import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../options/index.js';
+import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../options/index.js';
 
 const HELP = `rfs placement simulate [options]
 
@@ -31,50 +30,44 @@ const ROWS: Readonly<Record<string, (outcome: PlacementSimulationResult) => stri
 };
 
 /** `rfs placement simulate`: compares the placement policies. */
-export const placementSimulationCommand: Command = {
-  async run(args, { terminal }) {
-    const parser = yargs([])
-      .usage(unwrapParagraphs(HELP))
-      .option('datanodes', { type: 'number', default: 30, describe: `from 4 to ${MAX_DATANODES}` })
-      .option('racks', { type: 'number', default: 3, describe: 'number of racks; datanodes are distributed evenly' })
-      .option('capacities', {
-        type: 'string',
-        default: '1',
-        describe: 'relative sizes of the datanodes in a rack, such as 4,4,8',
-      })
-      .option('blocks', { type: 'number', default: 10_000, describe: `at most ${MAX_BLOCKS}` })
-      .option('seed', { type: 'number', default: 1, describe: 'the same seed gives the same result' })
-      .option('json', { type: 'boolean', default: false, describe: 'print one line of JSON for each policy' });
-    const parsed = await parseOptions('rfs placement', parser, args, terminal);
-    if (typeof parsed === 'number') return parsed;
-    try {
-      const words = (parsed as unknown as { readonly _: readonly unknown[] })._;
-      if (words.join(' ') !== 'simulate') throw new UsageError('expected: rfs placement simulate [options]');
-      const datanodes = within('datanodes', parsed.datanodes, 4, MAX_DATANODES);
-      const scenario = {
-        datanodes,
-        racks: within('racks', parsed.racks, 1, datanodes),
-        capacities: String(parsed.capacities)
-          .split(',')
-          .map((word) => within('capacities', Number(word), 1, 1000)),
-        blocks: within('blocks', parsed.blocks, 1, MAX_BLOCKS),
-      };
-      const seed = within('seed', parsed.seed, 0, 2 ** 31);
-      const outcomes = POLICIES.map((policy) => ({
-        policy,
-        ...simulatePlacement(policy, scenario, seededRandom(seed)),
-      }));
-      if (parsed.json) for (const outcome of outcomes) terminal.out(`${JSON.stringify(outcome)}\n`);
-      else {
-        const rows = Object.entries(ROWS).map(([title, cell]) => line(title, outcomes.map(cell)));
-        terminal.out([line('', POLICIES), ...rows, NOTES].join(''));
-      }
-      return 0;
-    } catch (error) {
-      return reportCommandError('placement', error, terminal);
-    }
-  },
-};
+export const placementSimulationCommand = createCommand('placement', async (args, { terminal }) => {
+  const parser = yargs([])
+    .usage(unwrapParagraphs(HELP))
+    .option('datanodes', { type: 'number', default: 30, describe: `from 4 to ${MAX_DATANODES}` })
+    .option('racks', { type: 'number', default: 3, describe: 'number of racks; datanodes are distributed evenly' })
+    .option('capacities', {
+      type: 'string',
+      default: '1',
+      describe: 'relative sizes of the datanodes in a rack, such as 4,4,8',
+    })
+    .option('blocks', { type: 'number', default: 10_000, describe: `at most ${MAX_BLOCKS}` })
+    .option('seed', { type: 'number', default: 1, describe: 'the same seed gives the same result' })
+    .option('json', { type: 'boolean', default: false, describe: 'print one line of JSON for each policy' });
+  const parsed = await parseOptions('rfs placement', parser, args, terminal);
+  if (typeof parsed === 'number') return parsed;
+  const words = (parsed as unknown as { readonly _: readonly unknown[] })._;
+  if (words.join(' ') !== 'simulate') throw new UsageError('expected: rfs placement simulate [options]');
+  const datanodes = within('datanodes', parsed.datanodes, 4, MAX_DATANODES);
+  const scenario = {
+    datanodes,
+    racks: within('racks', parsed.racks, 1, datanodes),
+    capacities: String(parsed.capacities)
+      .split(',')
+      .map((word) => within('capacities', Number(word), 1, 1000)),
+    blocks: within('blocks', parsed.blocks, 1, MAX_BLOCKS),
+  };
+  const seed = within('seed', parsed.seed, 0, 2 ** 31);
+  const outcomes = POLICIES.map((policy) => ({
+    policy,
+    ...simulatePlacement(policy, scenario, seededRandom(seed)),
+  }));
+  if (parsed.json) for (const outcome of outcomes) terminal.out(`${JSON.stringify(outcome)}\n`);
+  else {
+    const rows = Object.entries(ROWS).map(([title, cell]) => line(title, outcomes.map(cell)));
+    terminal.out([line('', POLICIES), ...rows, NOTES].join(''));
+  }
+  return 0;
+});
 
 function within(name: string, value: number, min: number, max: number): number {
   if (Number.isInteger(value) && value >= min && value <= max) return value;

@@ -1,10 +1,8 @@
 import { maxOf } from '@rfs/base/collections';
 import type { HdfsFileStatusProto, SnapshotDiffReportEntryProto } from '@rfs/protocol/messages';
 import type { Command } from '../contract/index.js';
-import { takeGenericOptions } from '../hadoop/index.js';
-import { reportCommandError } from '../options/index.js';
 import type { Terminal } from '../terminal/index.js';
-import { DfsAdminClient } from './dfsadmin/connection.js';
+import { createClusterCommand, type DfsAdminClient } from './dfsadmin/connection.js';
 import { formatSymbolicMode } from './fs/format/mode.js';
 import { formatLocalDateTime } from './fs/format/time.js';
 
@@ -17,28 +15,18 @@ interface Question {
 
 /** Creates a command that asks a namenode about snapshots. */
 function command({ name, arity: wanted, usage, run }: Question): Command {
-  return {
-    async run(args, context) {
-      const { terminal } = context;
-      let admin: DfsAdminClient | undefined;
-      try {
-        const generic = takeGenericOptions(args);
-        const words = generic.rest;
-        const asked = ['-h', '-help', '--help'].includes(words[0] ?? '');
-        if (asked || words.length !== wanted) {
-          terminal[asked ? 'out' : 'err'](`Usage: ${usage}\n`);
-          return asked ? 0 : 1;
-        }
-        admin = new DfsAdminClient(generic, context);
-        await run(words, admin, terminal);
-        return 0;
-      } catch (error) {
-        return reportCommandError(name, error, terminal);
-      } finally {
-        admin?.close();
-      }
-    },
-  };
+  return createClusterCommand(name, async (generic, context, connect) => {
+    const { terminal } = context;
+    const words = generic.rest;
+    const asked = ['-h', '-help', '--help'].includes(words[0] ?? '');
+    if (asked || words.length !== wanted) {
+      terminal[asked ? 'out' : 'err'](`Usage: ${usage}\n`);
+      return asked ? 0 : 1;
+    }
+    const admin = connect();
+    await run(words, admin, terminal);
+    return 0;
+  });
 }
 
 /** `rfs snapshotDiff <directory> <from> <to>`: shows the changes between two snapshots (SnapshotDiff). */

@@ -1,8 +1,6 @@
 import { getUserThrottles, setUserThrottle } from '@rfs/client/dfs';
-import type { Command } from '../contract/index.js';
-import { takeGenericOptions } from '../hadoop/index.js';
-import { reportCommandError, UsageError } from '../options/index.js';
-import { DfsAdminClient } from './dfsadmin/index.js';
+import { UsageError } from '../options/index.js';
+import { createClusterCommand } from './dfsadmin/connection.js';
 
 const USAGE = `Usage: rfs throttle [--json] [USER CALLS_PER_SECOND | USER off]
 
@@ -11,38 +9,28 @@ lists the throttled users. Requires superuser privileges.
 `;
 
 /** `rfs throttle`: limits the rate of one user's calls. */
-export const throttleCommand: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    let admin: DfsAdminClient | undefined;
-    try {
-      const generic = takeGenericOptions(args);
-      const words = generic.rest.filter((word) => word !== '--json');
-      const [user, rate = ''] = words;
-      if (['-h', '-help', '--help'].includes(user ?? '')) {
-        terminal.out(USAGE);
-        return 0;
-      }
-      if (user !== undefined && (words.length !== 2 || !/^(?:off|[1-9]\d{0,8})$/.test(rate))) {
-        throw new UsageError('expected a user and a number of calls per second, or "off"; see rfs throttle --help');
-      }
-      admin = new DfsAdminClient(generic, context);
-      const rates = await getUserThrottles(admin.namenodes);
-      if (user !== undefined) {
-        if (rate !== 'off') rates.set(user, Number(rate));
-        else if (!rates.delete(user)) throw new UsageError(`${user} is not throttled`);
-        await setUserThrottle(admin.namenodes, user, rates.get(user));
-      }
-      const lines = [...rates].map(
-        ([name, calls]) => `${name} is limited to ${calls} calls per second on each namenode.\n`,
-      );
-      if (generic.json || args.includes('--json')) terminal.out(`${JSON.stringify(Object.fromEntries(rates))}\n`);
-      else terminal.out(lines.join('') || 'No user is throttled.\n');
-      return 0;
-    } catch (error) {
-      return reportCommandError('rfs throttle', error, terminal);
-    } finally {
-      admin?.close();
-    }
-  },
-};
+export const throttleCommand = createClusterCommand('rfs throttle', async (generic, context, connect) => {
+  const { terminal } = context;
+  const words = generic.rest.filter((word) => word !== '--json');
+  const [user, rate = ''] = words;
+  if (['-h', '-help', '--help'].includes(user ?? '')) {
+    terminal.out(USAGE);
+    return 0;
+  }
+  if (user !== undefined && (words.length !== 2 || !/^(?:off|[1-9]\d{0,8})$/.test(rate))) {
+    throw new UsageError('expected a user and a number of calls per second, or "off"; see rfs throttle --help');
+  }
+  const admin = connect();
+  const rates = await getUserThrottles(admin.namenodes);
+  if (user !== undefined) {
+    if (rate !== 'off') rates.set(user, Number(rate));
+    else if (!rates.delete(user)) throw new UsageError(`${user} is not throttled`);
+    await setUserThrottle(admin.namenodes, user, rates.get(user));
+  }
+  const lines = [...rates].map(
+    ([name, calls]) => `${name} is limited to ${calls} calls per second on each namenode.\n`,
+  );
+  if (generic.json || generic.rest.includes('--json')) terminal.out(`${JSON.stringify(Object.fromEntries(rates))}\n`);
+  else terminal.out(lines.join('') || 'No user is throttled.\n');
+  return 0;
+});

@@ -1,9 +1,8 @@
 import { fetchConsoleApiJson } from '@rfs/client/http';
 import type { TopActivityReport } from '@rfs/namenode/endpoints';
 import yargs from 'yargs';
-import type { Command } from '../contract/index.js';
 import { takeGenericOptions } from '../hadoop/index.js';
-import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../options/index.js';
+import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../options/index.js';
 import { formatTableLines } from '../text/index.js';
 import { DfsAdminClient } from './dfsadmin/index.js';
 
@@ -13,36 +12,30 @@ Shows the busiest users, jobs, operations and directories of all namenodes. Unde
 "rfs throttle" limits a user's request rate.`;
 
 /** `rfs top`: shows the busiest users, operations, jobs and directories of the last minutes. */
-export const topCommand: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    try {
-      const generic = takeGenericOptions(args);
-      const parser = yargs([])
-        .usage(unwrapParagraphs(USAGE))
-        .option('minutes', {
-          type: 'number',
-          default: 5,
-          describe: 'Length of the time window in minutes, from 1 to 25',
-        })
-        .option('json', { type: 'boolean', describe: 'Print JSON' })
-        .strict()
-        .wrap(100);
-      const found = await parseOptions('rfs top', parser, generic.rest, terminal);
-      if (typeof found === 'number') return found;
-      if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
-      const { web } = new DfsAdminClient(generic, context);
-      const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as TopActivityReport;
-      terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : textOf(busiest));
-      for (const address of busiest.unreachable) {
-        terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
-      }
-      return 0;
-    } catch (error) {
-      return reportCommandError('rfs top', error, terminal);
-    }
-  },
-};
+export const topCommand = createCommand('rfs top', async (args, context) => {
+  const { terminal } = context;
+  const generic = takeGenericOptions(args);
+  const parser = yargs([])
+    .usage(unwrapParagraphs(USAGE))
+    .option('minutes', {
+      type: 'number',
+      default: 5,
+      describe: 'Length of the time window in minutes, from 1 to 25',
+    })
+    .option('json', { type: 'boolean', describe: 'Print JSON' })
+    .strict()
+    .wrap(100);
+  const found = await parseOptions('rfs top', parser, generic.rest, terminal);
+  if (typeof found === 'number') return found;
+  if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
+  const { web } = new DfsAdminClient(generic, context);
+  const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as TopActivityReport;
+  terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : textOf(busiest));
+  for (const address of busiest.unreachable) {
+    terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
+  }
+  return 0;
+});
 
 function textOf({ users, jobs, operations, directories, throttles }: TopActivityReport): string {
   const rateOf = (name: string) => throttles.find(({ user }) => user === name)?.callsPerSecond;

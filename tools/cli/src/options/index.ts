@@ -2,6 +2,7 @@ import { ConfigError } from '@rfs/base/config';
 import { explainNativeLoadFailure, FailureError, StartRefused } from '@rfs/base/failure';
 import { DEFAULT_NAMENODE } from '@rfs/client/environment';
 import type { Argv } from 'yargs';
+import type { Command } from '../contract/index.js';
 import type { Terminal } from '../terminal/index.js';
 
 /** Wrong arguments on the command line. The user gets the message without a stack. */
@@ -79,6 +80,13 @@ export function reportCommandError(name: string, error: unknown, terminal: Termi
   if (!(error instanceof UsageError || error instanceof ConfigError || error instanceof StartRefused)) throw error;
   terminal.err(`${name}: ${error.message}\n`);
   return EXIT_USAGE;
+}
+
+/** A command whose errors are passed to {@link reportCommandError} under `name`. */
+export function createCommand(name: string, run: Command['run']): Command {
+  return {
+    run: (args, context) => run(args, context).catch((error) => reportCommandError(name, error, context.terminal)),
+  };
 }
 
 /**

@@ -1,8 +1,7 @@
 import yargs, { type Argv } from 'yargs';
 import type { Command, CommandContext } from '../../contract/index.js';
-import { takeGenericOptions } from '../../hadoop/index.js';
-import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
-import { DfsAdminClient } from './connection.js';
+import { parseOptions, UsageError, unwrapParagraphs } from '../../options/index.js';
+import { createClusterCommand, type DfsAdminClient } from './connection.js';
 
 /** The output of a command, as JSON and as text. */
 export type AdminCommandOutput = readonly [json: object, text: string];
@@ -26,29 +25,19 @@ export interface AdminCommand<Options> {
 /** A command of the form `rfs NAME WORD... [--json]` that queries the namenodes, and prints one outcome. */
 export function createAdminCommand<Options>(command: AdminCommand<Options>): Command {
   const { name, refusalPrefix = name, help } = command;
-  return {
-    async run(args, context) {
-      const { terminal } = context;
-      let admin: DfsAdminClient | undefined;
-      try {
-        const generic = takeGenericOptions(args);
-        const parser = command
-          .options(yargs([]).parserConfiguration({ 'parse-positional-numbers': false }).usage(unwrapParagraphs(help)))
-          .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
-        const found = await parseOptions(name, parser, generic.rest, terminal);
-        if (typeof found === 'number') return found;
-        const parsed = found as Options & { readonly _: readonly unknown[]; readonly json: boolean };
-        const work = command.parse(parsed._.map(String), parsed);
-        if (work === undefined) throw new UsageError(`expected: ${help.split('\n')[0]}`);
-        admin = new DfsAdminClient(generic, context);
-        const [json, text] = await work(admin, context);
-        terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
-        return 0;
-      } catch (error) {
-        return reportCommandError(refusalPrefix, error, terminal);
-      } finally {
-        admin?.close();
-      }
-    },
-  };
+  return createClusterCommand(refusalPrefix, async (generic, context, connect) => {
+    const { terminal } = context;
+    const parser = command
+      .options(yargs([]).parserConfiguration({ 'parse-positional-numbers': false }).usage(unwrapParagraphs(help)))
+      .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
+    const found = await parseOptions(name, parser, generic.rest, terminal);
+    if (typeof found === 'number') return found;
+    const parsed = found as Options & { readonly _: readonly unknown[]; readonly json: boolean };
+    const work = command.parse(parsed._.map(String), parsed);
+    if (work === undefined) throw new UsageError(`expected: ${help.split('\n')[0]}`);
+    const admin = connect();
+    const [json, text] = await work(admin, context);
+    terminal.out(`${parsed.json ? JSON.stringify(json) : text}\n`);
+    return 0;
+  });
 }

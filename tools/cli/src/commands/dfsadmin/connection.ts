@@ -17,9 +17,9 @@ import {
   RpcClientIdentity,
   type RpcMethodSet,
 } from '@rfs/protocol/rpc';
-import type { CommandContext } from '../../contract/index.js';
-import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
-import { UsageError, waitingForNamenodesMessage } from '../../options/index.js';
+import type { Command, CommandContext } from '../../contract/index.js';
+import { clientConfig, type GenericOptions, takeGenericOptions } from '../../hadoop/index.js';
+import { createCommand, UsageError, waitingForNamenodesMessage } from '../../options/index.js';
 import { FsShellEnvironment } from '../fs/environment.js';
 import type { FileSystemRegistry } from '../fs/filesystems/registry.js';
 import { parsePathUri, toAbsolutePath } from '../fs/model/path.js';
@@ -174,4 +174,16 @@ export class DfsAdminClient {
     this.open.push(group);
     return group;
   }
+}
+
+/** A command with Hadoop's generic options. The client that `connect` returns is closed when the command ends. */
+export function createClusterCommand(
+  name: string,
+  run: (generic: GenericOptions, context: CommandContext, connect: () => DfsAdminClient) => Promise<number>,
+): Command {
+  return createCommand(name, async (args, context) => {
+    const generic = takeGenericOptions(args);
+    let admin: DfsAdminClient | undefined;
+    return run(generic, context, () => (admin ??= new DfsAdminClient(generic, context))).finally(() => admin?.close());
+  });
 }

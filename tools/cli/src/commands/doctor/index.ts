@@ -5,10 +5,9 @@ import { systemClock, systemRandom, unrefClock } from '@rfs/base/system';
 import { openClient } from '@rfs/client/environment';
 import { HttpClient } from '@rfs/client/http';
 import { namenodesOf } from '@rfs/client/namenodes';
-import type { Command } from '../../contract/index.js';
 import { type DoctorFinding, inconclusiveFinding } from '../../contract/index.js';
 import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
-import { reportCommandError, UsageError } from '../../options/index.js';
+import { createCommand, UsageError } from '../../options/index.js';
 import { withDeferredSignals } from '../../terminal/index.js';
 import { DfsAdminClient } from '../dfsadmin/index.js';
 import { RaftGroupAdminClient } from '../haadmin/index.js';
@@ -43,98 +42,92 @@ The exit code is 1 if a problem needs immediate attention, or if the availabilit
 const MARKS = { fine: 'ok     ', unknown: 'unknown', advice: 'advice ', error: 'ERROR  ' };
 
 /** `rfs doctor`: looks for problems and says what to do. */
-export const doctorCommand: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    try {
-      const generic = takeGenericOptions(args);
-      const parsed = generic.rest.filter((word) => word !== '--json');
-      if (['-h', '-help', '--help'].includes(parsed[0] ?? '')) {
-        terminal.out(USAGE);
-        return 0;
-      }
-      if (parsed.length > 0) throw new UsageError(`unexpected argument ${parsed[0]}; see rfs doctor --help`);
-      const isJson = generic.json || args.includes('--json');
-      const all: DoctorFinding[] = [];
-      const report = (found: readonly DoctorFinding[]): void => {
-        pushAll(all, found);
-        if (!isJson) terminal.out(found.map(lineOf).join(''));
-      };
-      const { found, usable } = checkSettings(generic, context);
-      report(found);
-      if (usable) {
-        const client = clientConfig(generic, context, {
-          ...DAEMON_DIRECTORY_SETTINGS,
-          ...EC_CHECK_SETTINGS,
-          ...S3_CHECK_SETTINGS,
-        });
-        const { config, user, defaultFs, credentials } = client;
-        const { authority } = resolveAuthorityAndPath('/', defaultFs, '/');
-        const authorities = [authority, ...(config.get(clientOptions.nameservices) ?? [])];
-        const nameservices = authorities.map((each) => namenodesOf(each, config));
-        report(await checkHostNames(nameservices.flat(), systemNetworkProbe, systemClock));
-        report(await checkMachine(config, systemClock));
-        if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
-        report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
-        const groupAt = (rpc?: string) => new RaftGroupAdminClient(generic, context, rpc);
-        const checkWrites = async () => {
-          const namenodes = groups.answering.flatMap((rpc) => parseAddress(rpc) ?? []);
-          const changes = await probeNamespaceWrites(namenodes, client, systemClock);
-          const properties = { ...generic.properties, [clientOptions.blockWriteRetries.key]: '0' };
-          // A probe that has timed out may still wait for its datanode, which must not keep the process alive.
-          const options = { authority, unref: true, clock: unrefClock };
-          const writer = openClient(clientConfig({ ...generic, properties }, context), options);
-          const blocks = await withDeferredSignals(
-            () => probeBlockReadWrite(datanodes, { client: writer, clock: systemClock, random: systemRandom() }),
-            () => terminal.err('rfs doctor: stopping as soon as the temporary files are deleted\n'),
-          );
-          return [...changes, ...blocks];
-        };
-        const requestFromLeader = async (isInSafeMode: boolean) => [
-          ...(isInSafeMode
-            ? [inconclusiveFinding('The write and block checks were skipped because of safe mode.')]
-            : await checkWrites()),
-          ...(await checkReleasesAndIntegrity(new DfsAdminClient(generic, context), groupAt, systemClock)),
-          ...(await checkFederation(new DfsAdminClient(generic, context), systemClock)),
-          ...(await checkReplicaTrash(new DfsAdminClient(generic, context), systemClock)),
-          ...(await checkErasureCoding(new DfsAdminClient(generic, context), config, systemClock)),
-          ...(await checkCaching(new DfsAdminClient(generic, context), systemClock)),
-          ...(await checkKms(new DfsAdminClient(generic, context), client, systemClock)),
-          ...(
-            await Promise.all(
-              context.features.map(({ check }) => check?.(openClient(client, { authority }), systemClock) ?? []),
-            )
-          ).flat(),
-          ...(await checkThrottles({ authority, http })),
-          ...(await checkDatanodeWorkers(authority, http, systemClock.nowMs())),
-        ];
-        const http = new HttpClient({ authority, config, user, credentials });
-        const groups = await checkRaftGroups(
-          groupAt(),
-          nameservices.map((each) => each.map(formatAddress)),
-        );
-        report(groups.found);
-        const datanodes = await fetchDatanodes(authority, http);
-        const connectsByName = config.get(clientOptions.useDatanodeHostname);
-        report(
-          await checkDatanodeHostNames(
-            pickDatanodesToProbe(datanodes, systemRandom()),
-            connectsByName,
-            systemNetworkProbe,
-            systemClock,
-          ),
-        );
-        report(await checkCluster(authority, http, systemClock, requestFromLeader));
-        report(await checkS3(config, http, systemClock.nowMs()));
-        report(await checkServerCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));
-      }
-      if (isJson) terminal.out(`${JSON.stringify(all)}\n`);
-      return all.some(({ level }) => level === 'error') ? 1 : 0;
-    } catch (error) {
-      return reportCommandError('rfs doctor', error, terminal);
-    }
-  },
-};
+export const doctorCommand = createCommand('rfs doctor', async (args, context) => {
+  const { terminal } = context;
+  const generic = takeGenericOptions(args);
+  const parsed = generic.rest.filter((word) => word !== '--json');
+  if (['-h', '-help', '--help'].includes(parsed[0] ?? '')) {
+    terminal.out(USAGE);
+    return 0;
+  }
+  if (parsed.length > 0) throw new UsageError(`unexpected argument ${parsed[0]}; see rfs doctor --help`);
+  const isJson = generic.json || args.includes('--json');
+  const all: DoctorFinding[] = [];
+  const report = (found: readonly DoctorFinding[]): void => {
+    pushAll(all, found);
+    if (!isJson) terminal.out(found.map(lineOf).join(''));
+  };
+  const { found, usable } = checkSettings(generic, context);
+  report(found);
+  if (usable) {
+    const client = clientConfig(generic, context, {
+      ...DAEMON_DIRECTORY_SETTINGS,
+      ...EC_CHECK_SETTINGS,
+      ...S3_CHECK_SETTINGS,
+    });
+    const { config, user, defaultFs, credentials } = client;
+    const { authority } = resolveAuthorityAndPath('/', defaultFs, '/');
+    const authorities = [authority, ...(config.get(clientOptions.nameservices) ?? [])];
+    const nameservices = authorities.map((each) => namenodesOf(each, config));
+    report(await checkHostNames(nameservices.flat(), systemNetworkProbe, systemClock));
+    report(await checkMachine(config, systemClock));
+    if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
+    report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
+    const groupAt = (rpc?: string) => new RaftGroupAdminClient(generic, context, rpc);
+    const checkWrites = async () => {
+      const namenodes = groups.answering.flatMap((rpc) => parseAddress(rpc) ?? []);
+      const changes = await probeNamespaceWrites(namenodes, client, systemClock);
+      const properties = { ...generic.properties, [clientOptions.blockWriteRetries.key]: '0' };
+      // A probe that has timed out may still wait for its datanode, which must not keep the process alive.
+      const options = { authority, unref: true, clock: unrefClock };
+      const writer = openClient(clientConfig({ ...generic, properties }, context), options);
+      const blocks = await withDeferredSignals(
+        () => probeBlockReadWrite(datanodes, { client: writer, clock: systemClock, random: systemRandom() }),
+        () => terminal.err('rfs doctor: stopping as soon as the temporary files are deleted\n'),
+      );
+      return [...changes, ...blocks];
+    };
+    const requestFromLeader = async (isInSafeMode: boolean) => [
+      ...(isInSafeMode
+        ? [inconclusiveFinding('The write and block checks were skipped because of safe mode.')]
+        : await checkWrites()),
+      ...(await checkReleasesAndIntegrity(new DfsAdminClient(generic, context), groupAt, systemClock)),
+      ...(await checkFederation(new DfsAdminClient(generic, context), systemClock)),
+      ...(await checkReplicaTrash(new DfsAdminClient(generic, context), systemClock)),
+      ...(await checkErasureCoding(new DfsAdminClient(generic, context), config, systemClock)),
+      ...(await checkCaching(new DfsAdminClient(generic, context), systemClock)),
+      ...(await checkKms(new DfsAdminClient(generic, context), client, systemClock)),
+      ...(
+        await Promise.all(
+          context.features.map(({ check }) => check?.(openClient(client, { authority }), systemClock) ?? []),
+        )
+      ).flat(),
+      ...(await checkThrottles({ authority, http })),
+      ...(await checkDatanodeWorkers(authority, http, systemClock.nowMs())),
+    ];
+    const http = new HttpClient({ authority, config, user, credentials });
+    const groups = await checkRaftGroups(
+      groupAt(),
+      nameservices.map((each) => each.map(formatAddress)),
+    );
+    report(groups.found);
+    const datanodes = await fetchDatanodes(authority, http);
+    const connectsByName = config.get(clientOptions.useDatanodeHostname);
+    report(
+      await checkDatanodeHostNames(
+        pickDatanodesToProbe(datanodes, systemRandom()),
+        connectsByName,
+        systemNetworkProbe,
+        systemClock,
+      ),
+    );
+    report(await checkCluster(authority, http, systemClock, requestFromLeader));
+    report(await checkS3(config, http, systemClock.nowMs()));
+    report(await checkServerCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));
+  }
+  if (isJson) terminal.out(`${JSON.stringify(all)}\n`);
+  return all.some(({ level }) => level === 'error') ? 1 : 0;
+});
 
 function lineOf({ level, text, next }: DoctorFinding): string {
   return `${MARKS[level]}  ${text}\n${next === undefined ? '' : `${next.replace(/^/gm, '         ')}\n`}`;

@@ -2,9 +2,9 @@ import { parseCounter } from '@rfs/base/ids';
 import { HttpClient, httpAddressesResponsiveFirst } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import yargs from 'yargs';
-import type { Command, CommandContext } from '../../contract/index.js';
+import type { CommandContext } from '../../contract/index.js';
 import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
-import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
+import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../../options/index.js';
 import { type NamespaceEventHandler, type NamespaceEventQuery, readNamespaceEvents } from './read-events.js';
 import { formatNamespaceEventLine } from './text.js';
 
@@ -17,44 +17,38 @@ output to that path and its descendants. Each event has an index. To resume, pas
 to --from. In a federation, each nameservice has its own order: pass the position of the last event to --after.`;
 
 /** `rfs events`: prints changes of the namespace, and can follow them. */
-export const eventsCommand: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    try {
-      const generic = takeGenericOptions(args);
-      const parser = yargs([])
-        .parserConfiguration({ 'parse-positional-numbers': false })
-        .usage(unwrapParagraphs(HELP))
-        .option('from', {
-          type: 'string',
-          describe: 'index of the first event, or "now" (default: the oldest retained event)',
-        })
-        .option('after', {
-          type: 'string',
-          conflicts: 'from',
-          describe: 'index or position of the last event that you processed',
-        })
-        .option('follow', { alias: 'f', type: 'boolean', default: false, describe: 'keep waiting for new events' })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON per event' });
-      const parsed = await parseOptions('rfs events', parser, generic.rest, terminal);
-      if (typeof parsed === 'number') return parsed;
-      const paths = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
-      if (paths.length > 1) throw new UsageError(`expected one path, but got ${paths.join(' ')}`);
-      const { config, user, credentials, defaultFs } = clientConfig(generic, context);
-      const { authority, path } = resolveAuthorityAndPath(
-        paths[0] ?? '/',
-        defaultFs,
-        `${clientSettings(config).homePrefix}/${user}`,
-      );
-      const client = new HttpClient({ authority, config, user, credentials });
-      const query = { path, client, from: indexOf(parsed.from), after: parsed.after, follow: parsed.follow };
-      await print(await httpAddressesResponsiveFirst(authority, client), query, parsed.json, context);
-      return 0;
-    } catch (error) {
-      return reportCommandError('events', error, terminal);
-    }
-  },
-};
+export const eventsCommand = createCommand('events', async (args, context) => {
+  const { terminal } = context;
+  const generic = takeGenericOptions(args);
+  const parser = yargs([])
+    .parserConfiguration({ 'parse-positional-numbers': false })
+    .usage(unwrapParagraphs(HELP))
+    .option('from', {
+      type: 'string',
+      describe: 'index of the first event, or "now" (default: the oldest retained event)',
+    })
+    .option('after', {
+      type: 'string',
+      conflicts: 'from',
+      describe: 'index or position of the last event that you processed',
+    })
+    .option('follow', { alias: 'f', type: 'boolean', default: false, describe: 'keep waiting for new events' })
+    .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON per event' });
+  const parsed = await parseOptions('rfs events', parser, generic.rest, terminal);
+  if (typeof parsed === 'number') return parsed;
+  const paths = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
+  if (paths.length > 1) throw new UsageError(`expected one path, but got ${paths.join(' ')}`);
+  const { config, user, credentials, defaultFs } = clientConfig(generic, context);
+  const { authority, path } = resolveAuthorityAndPath(
+    paths[0] ?? '/',
+    defaultFs,
+    `${clientSettings(config).homePrefix}/${user}`,
+  );
+  const client = new HttpClient({ authority, config, user, credentials });
+  const query = { path, client, from: indexOf(parsed.from), after: parsed.after, follow: parsed.follow };
+  await print(await httpAddressesResponsiveFirst(authority, client), query, parsed.json, context);
+  return 0;
+});
 
 /** Prints the events. Also stops when the reader of the output has disconnected. */
 async function print(

@@ -1,9 +1,8 @@
 import { fetchConsoleApiJson } from '@rfs/client/http';
 import type { UserAccessExplanation } from '@rfs/namenode/admin';
 import yargs from 'yargs';
-import type { Command } from '../../contract/index.js';
 import { openMetadataExportClient, takeGenericOptions } from '../../hadoop/index.js';
-import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
+import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../../options/index.js';
 
 const HELP = `rfs access USER PATH
 
@@ -12,34 +11,27 @@ Shows a user's permissions on a path, and the policy, ACL or mode that decides e
 the entry. To delete a whole tree, the user also needs full permissions on each directory in it.`;
 
 /** `rfs access`: explains the rights of a user. */
-export const explainAccessCommand: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    try {
-      const generic = takeGenericOptions(args);
-      const parser = yargs([])
-        .parserConfiguration({ 'parse-positional-numbers': false })
-        .usage(unwrapParagraphs(HELP))
-        .option('address', {
-          type: 'string',
-          describe: "the user's IP address, for policies; by default this machine's",
-        })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'print the result as JSON' });
-      const parsed = await parseOptions('rfs access', parser, generic.rest, terminal);
-      if (typeof parsed === 'number') return parsed;
-      const [user, wanted, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
-      if (user === undefined || wanted === undefined || more.length > 0)
-        throw new UsageError('expected a user and a path');
-      const { client, path } = openMetadataExportClient(generic, context, wanted);
-      const query = new URLSearchParams({ user, path, address: parsed.address ?? '' });
-      const answer = (await fetchConsoleApiJson(client, `/api/v1/access?${query}`)) as UserAccessExplanation;
-      terminal.out(parsed.json ? `${JSON.stringify(answer)}\n` : textOf(user, path, answer));
-      return 0;
-    } catch (error) {
-      return reportCommandError('access', error, terminal);
-    }
-  },
-};
+export const explainAccessCommand = createCommand('access', async (args, context) => {
+  const { terminal } = context;
+  const generic = takeGenericOptions(args);
+  const parser = yargs([])
+    .parserConfiguration({ 'parse-positional-numbers': false })
+    .usage(unwrapParagraphs(HELP))
+    .option('address', {
+      type: 'string',
+      describe: "the user's IP address, for policies; by default this machine's",
+    })
+    .option('json', { type: 'boolean', default: generic.json, describe: 'print the result as JSON' });
+  const parsed = await parseOptions('rfs access', parser, generic.rest, terminal);
+  if (typeof parsed === 'number') return parsed;
+  const [user, wanted, ...more] = (parsed as unknown as { readonly _: readonly unknown[] })._.map(String);
+  if (user === undefined || wanted === undefined || more.length > 0) throw new UsageError('expected a user and a path');
+  const { client, path } = openMetadataExportClient(generic, context, wanted);
+  const query = new URLSearchParams({ user, path, address: parsed.address ?? '' });
+  const answer = (await fetchConsoleApiJson(client, `/api/v1/access?${query}`)) as UserAccessExplanation;
+  terminal.out(parsed.json ? `${JSON.stringify(answer)}\n` : textOf(user, path, answer));
+  return 0;
+});
 
 function textOf(user: string, path: string, { groups, actions }: UserAccessExplanation): string {
   const width = actions.reduce((widest, { action }) => Math.max(widest, action.length), 0);

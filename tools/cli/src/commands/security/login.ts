@@ -12,9 +12,8 @@ import {
 import { type LoginMethods, loginWithDeviceFlow } from '@rfs/protocol/http';
 import { decodeDelegationTokenIdentifier, tokenFromUrlString } from '@rfs/protocol/tokens';
 import yargs from 'yargs';
-import type { Command } from '../../contract/index.js';
 import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
-import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../../options/index.js';
+import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../../options/index.js';
 import { saveToken } from './save-token.js';
 
 const HELP = `rfs login [--out FILE] [--renewer USER]
@@ -26,46 +25,40 @@ file as secret as a password.`;
 const TIMEOUT_MS = 10_000;
 
 /** `rfs login`: gets a delegation token by the device flow of OAuth (RFC 8628). */
-export const loginCommand: Command = {
-  async run(args, context) {
-    const { terminal, workingDirectory } = context;
-    try {
-      const generic = takeGenericOptions(args);
-      const parser = yargs([])
-        .usage(unwrapParagraphs(HELP))
-        .strict()
-        .option('out', { alias: 'o', type: 'string', describe: 'the file to write; by default USER.token' })
-        .option('renewer', { type: 'string', describe: 'the user who can renew the token (default: you)' })
-        .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
-      const parsed = await parseOptions('rfs login', parser, generic.rest, terminal);
-      if (typeof parsed === 'number') return parsed;
-      // HADOOP_TOKEN_FILE_LOCATION may already name the file that this command writes, which need not exist yet.
-      const { HADOOP_TOKEN_FILE_LOCATION: named, ...environment } = context.environment;
-      const { config, user, credentials, defaultFs } = clientConfig(generic, { environment, workingDirectory });
-      const { authority } = resolveAuthorityAndPath('/', defaultFs, '/');
-      const client = new HttpClient({ config, user, credentials });
-      const { namenode, oidc } = await findProvider(client, configuredHttpAddresses(authority, config));
-      const bearer = await loginWithDeviceFlow(oidc, new HttpConnections(config), (address, code) =>
-        terminal.err(`Open ${address}\nand confirm the code ${code}\n`),
-      );
-      const token = await fetchToken(client.as({ user, bearer }), namenode, parsed.renewer);
-      const facts = decodeDelegationTokenIdentifier(token);
-      if (isFailure(facts)) throw new FailureError(facts);
-      const file = resolve(
-        workingDirectory,
-        parsed.out ?? (named?.includes(',') ? undefined : named) ?? `${facts.owner}.token`,
-      );
-      await saveToken(file, token, authority, config).catch((error: Error) => {
-        throw new UsageError(`the token cannot be saved: ${error.message}`);
-      });
-      const text = `You are logged in as ${facts.owner}. To use the token:\n\n  export HADOOP_TOKEN_FILE_LOCATION=${file}`;
-      terminal.out(`${parsed.json ? JSON.stringify({ file, owner: facts.owner }) : text}\n`);
-      return 0;
-    } catch (error) {
-      return reportCommandError('login', error, terminal);
-    }
-  },
-};
+export const loginCommand = createCommand('login', async (args, context) => {
+  const { terminal, workingDirectory } = context;
+  const generic = takeGenericOptions(args);
+  const parser = yargs([])
+    .usage(unwrapParagraphs(HELP))
+    .strict()
+    .option('out', { alias: 'o', type: 'string', describe: 'the file to write; by default USER.token' })
+    .option('renewer', { type: 'string', describe: 'the user who can renew the token (default: you)' })
+    .option('json', { type: 'boolean', default: generic.json, describe: 'print one line of JSON' });
+  const parsed = await parseOptions('rfs login', parser, generic.rest, terminal);
+  if (typeof parsed === 'number') return parsed;
+  // HADOOP_TOKEN_FILE_LOCATION may already name the file that this command writes, which need not exist yet.
+  const { HADOOP_TOKEN_FILE_LOCATION: named, ...environment } = context.environment;
+  const { config, user, credentials, defaultFs } = clientConfig(generic, { environment, workingDirectory });
+  const { authority } = resolveAuthorityAndPath('/', defaultFs, '/');
+  const client = new HttpClient({ config, user, credentials });
+  const { namenode, oidc } = await findProvider(client, configuredHttpAddresses(authority, config));
+  const bearer = await loginWithDeviceFlow(oidc, new HttpConnections(config), (address, code) =>
+    terminal.err(`Open ${address}\nand confirm the code ${code}\n`),
+  );
+  const token = await fetchToken(client.as({ user, bearer }), namenode, parsed.renewer);
+  const facts = decodeDelegationTokenIdentifier(token);
+  if (isFailure(facts)) throw new FailureError(facts);
+  const file = resolve(
+    workingDirectory,
+    parsed.out ?? (named?.includes(',') ? undefined : named) ?? `${facts.owner}.token`,
+  );
+  await saveToken(file, token, authority, config).catch((error: Error) => {
+    throw new UsageError(`the token cannot be saved: ${error.message}`);
+  });
+  const text = `You are logged in as ${facts.owner}. To use the token:\n\n  export HADOOP_TOKEN_FILE_LOCATION=${file}`;
+  terminal.out(`${parsed.json ? JSON.stringify({ file, owner: facts.owner }) : text}\n`);
+  return 0;
+});
 
 /** Queries the namenodes in turn for the login provider. */
 async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
