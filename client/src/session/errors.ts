@@ -1,7 +1,7 @@
 import { ConfigError } from '@rfs/base/config';
 import { type Failure, FailureError, StartRefused } from '@rfs/base/failure';
 import { type Errno, errnoOfFailure } from '@rfs/client/errno';
-import { type ExceptionCode, failure, hasSubcode, javaClassOf } from '@rfs/protocol/exceptions';
+import { type ExceptionCode, hasSubcode, javaClassOf, refusalError } from '@rfs/protocol/exceptions';
 import { HdfsError } from '../api/index.js';
 
 /** What an error says about its call. */
@@ -57,7 +57,7 @@ function codeOfFailure(refusal: Failure): Errno {
 
 /** The refusal for a path about which the namenode has only said that nothing is there. */
 export function fileNotFoundError(): FailureError {
-  return new FailureError(failure('FileNotFoundException', 'no such file or directory'));
+  return refusalError('FileNotFoundException', 'no such file or directory');
 }
 
 /** The refusal of a call that needs a file. */

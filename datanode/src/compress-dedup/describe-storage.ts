@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { RfsCodecProto, type RfsStoredReplicaProto } from '@rfs/protocol/messages';
 import { type Block, type DigestCatalogRecord, inspectDataFile, type ReplicaStore, subdirOf } from '../store/index.js';
 
@@ -11,7 +10,7 @@ export async function describeReplicaStorage(
   blocks: readonly Block[],
 ): Promise<RfsStoredReplicaProto[]> {
   if (blocks.length > MAX_BLOCKS) {
-    throw new FailureError(failure('IOException', `One call describes ${MAX_BLOCKS} replicas, not ${blocks.length}`));
+    throw refusalError('IOException', `One call describes ${MAX_BLOCKS} replicas, not ${blocks.length}`);
   }
   const catalogs = new Map<string, DigestCatalogRecord[]>();
   const replicas: RfsStoredReplicaProto[] = [];

@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 
 import {
   type Block,
@@ -22,7 +21,7 @@ export interface ReplicaRewriteContext {
 export function getFinalizedReplica(store: ReplicaStore, block: Block): ReplicaView {
   const view = store.viewInPool(block);
   if (view?.state === 'FINALIZED' && view.generationStamp === block.generationStamp) return view;
-  throw new FailureError(failure('ReplicaNotFoundException', `There is no finalized replica of ${formatBlock(block)}`));
+  throw refusalError('ReplicaNotFoundException', `There is no finalized replica of ${formatBlock(block)}`);
 }
 
 /**
@@ -40,5 +39,5 @@ export async function verifyStagedDataFile(
   const recorded = await volume.catalog.find(subdirOf(blockId), blockId, generationStamp);
   const verdict = await store.runJob('verify', { paths: { data: staged, meta }, lengthBytes, recorded }, pace);
   if (verdict.kind === 'good') return verdict.digest;
-  throw new FailureError(failure('IOException', `${data} stays as it is, because in its new form ${verdict.detail}`));
+  throw refusalError('IOException', `${data} stays as it is, because in its new form ${verdict.detail}`);
 }

@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { RfsRewriteOutcomeProto as Outcome, RfsCodecProto } from '@rfs/protocol/messages';
 import { type Block, formatBlock, type ReplicaView, replaceDataFile, subdirOf } from '../store/index.js';
 import { getFinalizedReplica, type ReplicaRewriteContext, verifyStagedDataFile } from './rewrite.js';
@@ -17,7 +16,7 @@ export async function setReplicaCompression(
   if (isCompressed === (codec === RfsCodecProto.LZ4)) return Outcome.DONE;
   if (volume.availableBytes < lengthBytes) {
     const message = `${volume.directory} has no room to write ${formatBlock(block)} again`;
-    throw new FailureError(failure('IOException', message));
+    throw refusalError('IOException', message);
   }
   const staged = `${volume.directories.tmp}/rewritten_${blockId}`;
   const paths = store.pathsAt(volume, blockId, view.generationStamp);

@@ -1,5 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import type { FailureError } from '@rfs/base/failure';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
 import type { DatanodeVolumeInfoProto, ExtendedBlockProto, RfsReplicaTrashResponseProto } from '@rfs/protocol/messages';
 import { reconfigurationCalls } from '@rfs/protocol/reconfiguration';
 import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
@@ -87,7 +87,7 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
           requiredAccessForRead({ block }, 0),
           call.clientAddress,
         );
-        if (refusal !== undefined) throw new FailureError(failure('InvalidToken', refusal.message));
+        if (refusal !== undefined) throw refusalError('InvalidToken', refusal.message);
         return { length: visibleLength(store, block) };
       }),
     getBlockLocalPathInfo: (call) =>
@@ -117,7 +117,7 @@ function visibleLength(store: ReplicaStore, proto: ExtendedBlockProto): number {
   const block = blockFromProto(proto);
   const view = store.viewInPool(block);
   if (view === null) {
-    throw new FailureError(failure('ReplicaNotFoundException', `Replica does not exist ${formatBlock(block)}`));
+    throw refusalError('ReplicaNotFoundException', `Replica does not exist ${formatBlock(block)}`);
   }
   if (view.generationStamp < block.generationStamp) {
     const replica = formatBlock({ ...block, generationStamp: view.generationStamp });
@@ -161,5 +161,5 @@ function trashReport(store: ReplicaStore, restored: number): RfsReplicaTrashResp
 }
 
 function refused(message: string): FailureError {
-  return new FailureError(failure('IOException', message));
+  return refusalError('IOException', message);
 }

@@ -1,5 +1,5 @@
 import { type Failure, FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
 import type { RpcCall } from '@rfs/protocol/rpc';
 import type { ReplicaStore } from '../store/index.js';
 import type { IpcDeps } from './dependencies.js';
@@ -31,5 +31,5 @@ export function requireReplicaStore(node: IpcDeps): ReplicaStore {
 /** Returns a component that is opened with the replica store. Throws RetriableException until it is open. */
 export function requireInitialized<Component>(component: Component | null): Component {
   if (component !== null) return component;
-  throw new FailureError(failure('RetriableException', 'Datanode not registered. Try again later.'));
+  throw refusalError('RetriableException', 'Datanode not registered. Try again later.');
 }

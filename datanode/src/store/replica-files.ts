@@ -1,10 +1,10 @@
+import { refusalError } from '@rfs/protocol/exceptions';
 import { openReplicaContent } from './compress-dedup/data-file.js';
 import { readFileRange } from './content/integrity.js';
 import { openFilePair } from './disk/file-operations.js';
 import type { BlockFile, FileSystem, ReplicaContent } from './disk/file-system.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import { type ChecksumFormat, ChecksumType, decodeMetaHeader, META_HEADER_BYTES } from './disk/meta-header.js';
-import { refusalError } from './refusal.js';
 
 /** A meta file of this size is fetched together with its header, which saves a seek. Linux does that for a smaller one. */
 const PREFETCHED_META_BYTES = { min: 16 * 1024, max: 320 * 1024 };

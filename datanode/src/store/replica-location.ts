@@ -1,7 +1,7 @@
 import { pause } from '@rfs/base/env';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from './block.js';
 import { type ReplicaPaths, subdirOf, subdirPath } from './disk/layout.js';
-import { refusalError } from './refusal.js';
 import type { ReplicaChangeCounters } from './replica-change-counters.js';
 import { SharedReplicaMap } from './replica-map.js';
 import type { ReplicaStore, ReplicaView } from './replica-store.js';

@@ -1,6 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from './block.js';
 import { BlockLocks } from './block-locks.js';
 import type { DataFileInfo } from './compress-dedup/data-file.js';
@@ -12,7 +13,6 @@ import type { ReplicaPaths } from './disk/layout.js';
 import { subdirOf } from './disk/layout.js';
 import { replicaDiskUsage } from './disk/space.js';
 import type { ReplicaJobRunner } from './jobs/jobs.js';
-import { refusalError } from './refusal.js';
 import { ReplicaChangeCounters } from './replica-change-counters.js';
 import { type FoundReplica, ReplicaMap } from './replica-map.js';
 import { UnfinalizedReplicas } from './unfinalized.js';

@@ -1,7 +1,7 @@
 import type { Codec } from '@rfs/base/bytes';
 import { acceptedConnections } from '@rfs/base/connections';
 import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   BlockOpResponseProto,
   AccessModeProto as Mode,
@@ -206,7 +206,7 @@ export class TransferServer {
     this.admitted.add(connection);
     if (!(await this.admissions.admit(connection, user, maxConnections))) {
       const text = `this datanode has ${maxConnections} connections already (dfs.datanode.max.transfer.threads)`;
-      throw new FailureError(failure('IOException', text));
+      throw refusalError('IOException', text);
     }
     acceptedConnections.logIn(connection, user);
   }

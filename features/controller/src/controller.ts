@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { type FailureError, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { FederationController } from '@rfs/namenode/federation';
@@ -12,7 +12,7 @@ import {
 import type { AnnounceSpareResponseProto } from '@rfs/namenode/generated/load';
 import { MoveKind, MoveState, type Nameservice } from '@rfs/namenode/generated/mounts';
 import { runTask, settleTask, type Task } from '@rfs/namenode/runtime';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   RfsAdviceKindProto as Kind,
   type RfsAdviceProto,
@@ -146,5 +146,5 @@ export function adviceToMoveRequest(
 }
 
 function illegal(text: string): FailureError {
-  return new FailureError(failure('HadoopIllegalArgumentException', text));
+  return refusalError('HadoopIllegalArgumentException', text);
 }

@@ -1,6 +1,6 @@
 import { type Address, parseAuthority } from '@rfs/base/address';
-import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { RfsMoveKindProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { CallDeclarations, CallHandler } from '../clients/index.js';
@@ -72,9 +72,7 @@ export const federationCalls = {
     handler: coordinated(function* (admin, { address }, user) {
       const { host = '', port = 0 } = parseAuthority(address) ?? {};
       if (port > 0 && port <= MAX_RPC_PORT) return { name: yield* admin.add({ host, port }, user) };
-      throw new FailureError(
-        failure('HadoopIllegalArgumentException', `${address} is not the host:port of a namenode`),
-      );
+      throw refusalError('HadoopIllegalArgumentException', `${address} is not the host:port of a namenode`);
     }),
   },
   rfsMove: {

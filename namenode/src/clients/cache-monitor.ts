@@ -4,7 +4,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { ecPolicyFromProto, internalBlockBytes, internalBlockId } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
 import {
   HdfsFileStatusProto_FileType as FileType,
   type HdfsFileStatusProto,
@@ -144,9 +144,7 @@ export class CacheMonitor {
     if (!this.isInCharge || !(this.isOutdated || this.isRunning) || this.lastRescanMs > MAX_AWAITED_RESCAN_MS) return;
     const queue = this.isOutdated ? this.waitingForNext : this.waiting;
     if (queue.length >= MAX_WAITING_CALLS) {
-      throw new FailureError(
-        failure('RetriableException', 'Too many calls are waiting for a rescan of the cache directives'),
-      );
+      throw refusalError('RetriableException', 'Too many calls are waiting for a rescan of the cache directives');
     }
     yield* waitForCallback<void>((done) => {
       queue.push(done);

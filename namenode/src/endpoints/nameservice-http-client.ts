@@ -3,7 +3,7 @@ import { text as textOf } from 'node:stream/consumers';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError, orThrow } from '@rfs/base/failure';
 import { describeFetchError, parseRemoteException } from '@rfs/client/http';
-import { failure } from '@rfs/protocol/exceptions';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
 import type { HttpLogin } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { PathNameserviceScope, ScatterGatherReader } from '../federation/index.js';
@@ -93,7 +93,7 @@ export class NameserviceHttpClient {
     } catch (error) {
       const name = this.gatherer.nameOf(nameservice);
       const text = `The response of the nameservice ${name} was interrupted: ${describeFetchError(error as Error)}`;
-      throw new FailureError(failure('RetriableException', text));
+      throw refusalError('RetriableException', text);
     }
   }
 

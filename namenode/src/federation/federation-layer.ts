@@ -1,7 +1,7 @@
 import { formatAddress } from '@rfs/base/address';
-import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
-import { failure } from '@rfs/protocol/exceptions';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
 import type { ClientMethod } from '@rfs/protocol/service';
 import type { BalancerBlocksService, FederationAdmin } from '../admin/index.js';
 import type { CallHandler, CallRecorders, ClientCallConfig, DelegationTokenRegistry } from '../clients/index.js';
@@ -249,8 +249,7 @@ export class FederationLayer {
       recover: (isConfirmed, offset) => coordinator.recover(isConfirmed, offset),
       cancel: (id) => coordinator.cancel(id),
       *follow(id, user) {
-        if (controller === undefined)
-          throw new FailureError(failure('HadoopIllegalArgumentException', 'There is no advice'));
+        if (controller === undefined) throw refusalError('HadoopIllegalArgumentException', 'There is no advice');
         yield* controller.follow(id, user);
       },
     };

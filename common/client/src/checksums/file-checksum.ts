@@ -1,8 +1,7 @@
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { CRC32_POLYNOMIAL, CRC32C_POLYNOMIAL, combineCrcs } from '@rfs/base/checksum';
-import { FailureError } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   BlockChecksumTypeProto,
   ChecksumTypeProto,
@@ -89,7 +88,7 @@ function checkCompatible(
   } else if (next.bytesPerCrc !== first.bytesPerCrc) {
     problem = `Byte-per-checksum not matched: bpc=${next.bytesPerCrc} but bytesPerCRC=${first.bytesPerCrc}`;
   }
-  if (problem !== '') throw new FailureError(failure('IOException', problem));
+  if (problem !== '') throw refusalError('IOException', problem);
 }
 
 function md5OfMd5s(checksums: readonly Uint8Array[], first: OpBlockChecksumResponseProto | undefined): FileChecksum {
@@ -129,5 +128,5 @@ async function requestAny(
     failures.push(`${id.ipAddr}:${id.xferPort}: ${response}`);
   }
   const text = `Fail to get block checksum for block ${idToText(block.b.blockId)} of ${path}`;
-  throw new FailureError(failure('IOException', `${text} (${failures.join('; ') || 'no replica'})`));
+  throw refusalError('IOException', `${text} (${failures.join('; ') || 'no replica'})`);
 }

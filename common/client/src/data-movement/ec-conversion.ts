@@ -1,6 +1,6 @@
 import { crc32c } from '@rfs/base/checksum';
 import { PeriodicTask, pause } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
+import type { FailureError } from '@rfs/base/failure';
 import { EC_CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import {
   canSurviveRackLoss,
@@ -11,7 +11,7 @@ import {
   type Redundancy,
   survivesRackLoss,
 } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   type LocatedBlockProto,
   type LocatedBlocksProto,
@@ -266,9 +266,9 @@ function ambiguousBoundaries(why: string): FailureError {
 }
 
 function illegal(text: string): FailureError {
-  return new FailureError(failure('HadoopIllegalArgumentException', text));
+  return refusalError('HadoopIllegalArgumentException', text);
 }
 
 function refused(why: string): FailureError {
-  return new FailureError(failure('IOException', why));
+  return refusalError('IOException', why);
 }

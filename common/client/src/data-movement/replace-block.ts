@@ -1,7 +1,7 @@
 import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import type { FailureError } from '@rfs/base/failure';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   BlockOpResponseProto,
   type DatanodeInfoProto,
@@ -120,5 +120,5 @@ function request({ block, source, proxy, storageType, movesShared }: ReplicaMove
 }
 
 function refused(error: Error): FailureError {
-  return new FailureError(failure('IOException', error.message));
+  return refusalError('IOException', error.message);
 }

@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { HdfsFileStatusProto_FileType as FileType, type HdfsFileStatusProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
@@ -28,7 +27,7 @@ export async function* walkFiles(
   skips: (directoryId: number) => boolean = () => false,
 ): AsyncGenerator<WalkedFile, void> {
   const { fs: status } = await namenodes.call('getFileInfo', { src: path });
-  if (status === undefined) throw new FailureError(failure('FileNotFoundException', `File does not exist: ${path}`));
+  if (status === undefined) throw refusalError('FileNotFoundException', `File does not exist: ${path}`);
   if (status.fileType === FileType.IS_FILE) yield { path, status };
   else yield* filesIn(namenodes, path, skips);
 }

@@ -3,7 +3,7 @@ import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { RfsRevocationProto } from '@rfs/protocol/messages';
 import {
   type DatanodeInfoProto,
@@ -438,7 +438,7 @@ export class DfsClient {
     const { blocks, underConstruction, ecPolicy } = await this.blockLocations(path, 0, lengthBytes);
     if (lengthBytes > 0 && underConstruction) {
       const text = `Fail to get checksum, since file ${path} is under construction.`;
-      throw new FailureError(failure('IOException', text));
+      throw refusalError('IOException', text);
     }
     return fileChecksum(path, { blocks: lengthBytes > 0 ? blocks : [], ecPolicy }, options, this.settings, this.dialer);
   }
@@ -493,9 +493,9 @@ function orderedNamenodesOf(authority: string, config: Config, random: Random): 
 }
 
 function invalidEntry(directory: string, name: string): FailureError {
-  return new FailureError(failure('InvalidPathException', `${directory} has an entry with the invalid name "${name}"`));
+  return refusalError('InvalidPathException', `${directory} has an entry with the invalid name "${name}"`);
 }
 
 function missing(path: string): FailureError {
-  return new FailureError(failure('FileNotFoundException', `File ${path} does not exist.`));
+  return refusalError('FileNotFoundException', `File ${path} does not exist.`);
 }

@@ -1,6 +1,5 @@
 import { clientOptions } from '@rfs/base/config';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { EncryptionZoneProto, FileEncryptionInfoProto } from '@rfs/protocol/messages';
 import { type FileEncryptionKey, KmsClient, type KmsClientOptions } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -54,7 +53,7 @@ export class DfsEncryption {
     const uri = await this.keyProviderUri();
     if (uri === undefined) {
       const text = `No KeyProvider is configured, cannot access the encrypted file ${path}`;
-      throw new FailureError(failure('IOException', `${text}: set ${clientOptions.keyProviderPath.key}`));
+      throw refusalError('IOException', `${text}: set ${clientOptions.keyProviderPath.key}`);
     }
     if (this.kms?.uri !== uri) this.kms = { uri, client: new KmsClient({ ...this.options, uri }) };
     return this.kms.client.decrypt(info);

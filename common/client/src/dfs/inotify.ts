@@ -1,6 +1,5 @@
 import { ByteReader, type Codec } from '@rfs/base/bytes';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   AppendEventProto,
   CloseEventProto,
@@ -50,7 +49,7 @@ export class DfsInotify {
     if (lastTxid === -1) return undefined;
     if (firstTxid !== txid + 1) {
       const text = `The events of the transactions ${txid + 1} to ${firstTxid - 1} are no longer kept`;
-      throw new FailureError(failure('MissingEventsException', text));
+      throw refusalError('MissingEventsException', text);
     }
     return { batches: batch.map(({ txid, events }) => ({ txid, events: events.map(eventOf) })), lastTxid };
   }

@@ -5,7 +5,7 @@ import {
   type LifecycleRule,
   parseLifecycle,
 } from '@rfs/protocol/attributes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
@@ -36,7 +36,7 @@ export class DfsLifecycleRules {
       return;
     }
     const { fs } = await this.namenodes.call('getFileInfo', { src });
-    if (fs === undefined) throw new FailureError(failure('FileNotFoundException', `Directory does not exist: ${src}`));
+    if (fs === undefined) throw refusalError('FileNotFoundException', `Directory does not exist: ${src}`);
     const value = Buffer.from(JSON.stringify({ owner: fs.owner, rules } satisfies LifecycleConfiguration));
     const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
     await this.namenodes.call('setXAttr', { src, xAttr: { ...LIFECYCLE_XATTR, value }, flag });

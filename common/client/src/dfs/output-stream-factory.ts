@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import type { Tracer } from '@rfs/base/tracing';
 import { ecPolicyFromProto, REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   CreateFlagProto,
   CryptoProtocolVersionProto,
@@ -137,7 +137,7 @@ export class OutputStreamFactory {
       cryptoProtocolVersion: [CryptoProtocolVersionProto.ENCRYPTION_ZONES],
       unmasked: { perm: options.unmaskedMode ?? options.mode ?? FILE_MODE },
     });
-    if (fs === undefined) throw new FailureError(failure('IOException', `the namenode returned no status of ${path}`));
+    if (fs === undefined) throw refusalError('IOException', `the namenode returned no status of ${path}`);
     const lease = { path, clientName: holder, status: fs, checksHolder: rfsChecksHolder };
     return this.start(lease, {
       appendTo: undefined,
@@ -154,8 +154,7 @@ export class OutputStreamFactory {
     const flag = CreateFlagProto.APPEND | (options.newBlock ? CreateFlagProto.NEW_BLOCK : 0);
     const request = { src: path, clientName: holder, flag };
     const { block, stat, rfsChecksHolder } = await this.namenodes.call('append', request, signal);
-    if (stat === undefined)
-      throw new FailureError(failure('IOException', `the namenode returned no status of ${path}`));
+    if (stat === undefined) throw refusalError('IOException', `the namenode returned no status of ${path}`);
     const where = options.newBlock
       ? { appendTo: undefined, previous: block?.b }
       : { appendTo: block, previous: undefined };

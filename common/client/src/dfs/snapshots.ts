@@ -1,6 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
 import { isPathWithin } from '@rfs/base/text';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { OpenFilesTypeProto, type SnapshotDiffReportEntryProto, snapshottablePaths } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
@@ -85,12 +84,12 @@ function diffEntryOf({
   if (label === 'R' && targetPath !== undefined) return { kind: 'renamed', path, to: relativePath(targetPath) };
   const kind = KINDS[label];
   if (kind === undefined)
-    throw new FailureError(failure('IOException', `A snapshot diff has the unknown change "${label}" for ${path}`));
+    throw refusalError('IOException', `A snapshot diff has the unknown change "${label}" for ${path}`);
   return { kind, path };
 }
 
 function relativePath(bytes: Uint8Array): string {
   const path = Buffer.from(bytes).toString();
   if (!/(^|\/)\.\.?(\/|$)/.test(path)) return path;
-  throw new FailureError(failure('InvalidPathException', `A snapshot diff has the invalid path "${path}"`));
+  throw refusalError('InvalidPathException', `A snapshot diff has the invalid path "${path}"`);
 }

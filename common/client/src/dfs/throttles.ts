@@ -1,6 +1,6 @@
 import { FailureError } from '@rfs/base/failure';
 import { USER_THROTTLE_TABLE } from '@rfs/protocol/attributes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
@@ -13,8 +13,7 @@ export async function getUserThrottles(namenodes: Namenodes): Promise<Map<string
     await namenodes.call('getXAttrs', { src: '/', xAttrs: [USER_THROTTLE_TABLE.xattr('')] });
   } catch (error) {
     const code = error instanceof FailureError ? error.failure.code : undefined;
-    if (code === 'AccessControlException')
-      throw new FailureError(failure(code, 'Only a superuser may list or change throttles'));
+    if (code === 'AccessControlException') throw refusalError(code, 'Only a superuser may list or change throttles');
     if (code !== 'XAttrNotFoundException') throw error;
   }
   return USER_THROTTLE_TABLE.entriesIn((await namenodes.call('getXAttrs', { src: '/', xAttrs: [] })).xAttrs);

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { type AclEntry, aclToProto } from '@rfs/protocol/attributes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   AclEntryProto_FsActionProto,
   type RfsEntryPageProto,
@@ -86,10 +86,10 @@ export class DfsVersionedEntries {
   /** Like `DfsOutputStream.publish`, for a staged file that is closed. Throws FileNotFoundException if it is gone. */
   async publish(path: string, publication: StagedFileDestination): Promise<string> {
     const entry = await this.get(path);
-    if (entry === undefined) throw new FailureError(failure('FileNotFoundException', `File does not exist: ${path}`));
+    if (entry === undefined) throw refusalError('FileNotFoundException', `File does not exist: ${path}`);
     const staged = { path, fileId: entry.fileId, version: entry.version };
     const version = await publishStagedFile(this.namenodes, staged, publication);
-    if (version === undefined) throw new FailureError(failure('IOException', `${path} is not complete`));
+    if (version === undefined) throw refusalError('IOException', `${path} is not complete`);
     return version;
   }
 
@@ -133,5 +133,5 @@ export class DfsVersionedEntries {
 }
 
 function unsupported(): FailureError {
-  return new FailureError(failure('UnsupportedOperationException', 'This namenode has no content versions'));
+  return refusalError('UnsupportedOperationException', 'This namenode has no content versions');
 }

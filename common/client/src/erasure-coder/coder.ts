@@ -1,7 +1,6 @@
 import { assert } from '@rfs/base/assert';
-import { FailureError } from '@rfs/base/failure';
 import { type ErasureCodingPolicy, MAX_CELL_BYTES, MAX_INTERNAL_BLOCKS } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { CellMatrixMultiplier, type StripeCell } from './cell-multiplier.js';
 import { type GaloisMatrix, gfReciprocal, identityMatrix, invertMatrix, multiplyMatrices } from './galois.js';
 
@@ -66,7 +65,7 @@ export function requireSupportedEcCodec({
   cellSizeBytes,
 }: ErasureCodingPolicy): void {
   const refuse = (reason: string) =>
-    new FailureError(failure('UnsupportedOperationException', `The erasure coding policy ${name} ${reason}`));
+    refusalError('UnsupportedOperationException', `The erasure coding policy ${name} ${reason}`);
   if (dataUnits < 1 || parityUnits < 1 || dataUnits + parityUnits > MAX_INTERNAL_BLOCKS) {
     throw refuse(`has ${dataUnits} data units and ${parityUnits} parity units, which is no block group.`);
   }

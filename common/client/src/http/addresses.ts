@@ -1,8 +1,7 @@
 import { isWildcardAddress } from '@rfs/base/address';
 import { type Address, type Config, clientOptions, httpSchemeOf } from '@rfs/base/config';
-import { FailureError } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { isNameservice, NamenodeGroup, namenodesOf } from '../namenodes/index.js';
 import { clientSettings } from '../settings/index.js';
@@ -28,7 +27,7 @@ export async function activeHttpAddress(authority: string, client: HttpClient): 
     const leader = await leaderKnownTo(address, client);
     if (leader !== undefined) return leader;
   }
-  throw new FailureError(failure('ConnectException', `no namenode of ${authority} is active`));
+  throw refusalError('ConnectException', `no namenode of ${authority} is active`);
 }
 
 /** Queries an rfs namenode for the HTTP address of the active namenode. Undefined without a usable response. */
@@ -49,8 +48,7 @@ async function leaderKnownTo(address: Address, client: HttpClient): Promise<Addr
 /** The HTTP addresses of all responsive namenodes. The active namenode is last, because it is the busiest. */
 export async function responsiveHttpAddresses(authority: string, client: HttpClient): Promise<readonly Address[]> {
   const { answering } = await bySpareTime(authority, client);
-  if (answering.length === 0)
-    throw new FailureError(failure('ConnectException', `no namenode of ${authority} responds`));
+  if (answering.length === 0) throw refusalError('ConnectException', `no namenode of ${authority} responds`);
   return answering;
 }
 

@@ -1,8 +1,8 @@
 import { formatAddress } from '@rfs/base/address';
 import { type Address, type Config, httpSchemeOf } from '@rfs/base/config';
-import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { type Failure, type FailureError, isFailure } from '@rfs/base/failure';
 import { HttpConnections } from '@rfs/base/tls';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { KerberosLogin } from '@rfs/protocol/kerberos';
 import type { Credentials } from '@rfs/protocol/rpc';
 import { tokenUrlString } from '@rfs/protocol/tokens';
@@ -127,7 +127,7 @@ async function spnegoToken(login: KerberosLogin, service: string): Promise<strin
 }
 
 function accessDenied({ message }: Failure): FailureError {
-  return new FailureError(failure('AccessControlException', message));
+  return refusalError('AccessControlException', message);
 }
 
 function loginCookieOf({ headers }: Response): string | undefined {

@@ -1,7 +1,7 @@
 import { json } from 'node:stream/consumers';
 import type { Address } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { activeHttpAddress, responsiveHttpAddresses } from './addresses.js';
 import type { HttpClient } from './client.js';
 import { describeFetchError, fetchErrorToRefusal, parseRemoteException } from './refusal.js';
@@ -124,7 +124,7 @@ async function* bytesIn(response: Response, what: string): AsyncGenerator<Uint8A
     yield* bodyOf(response);
   } catch (error) {
     const text = `${what} was interrupted (${describeFetchError(error as Error)}). See the log of that namenode for the cause`;
-    throw new FailureError(failure('IOException', text));
+    throw refusalError('IOException', text);
   }
 }
 

@@ -1,7 +1,7 @@
 import { clientOptions, KMS_URI_PATTERN } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { failure, hasSubcode } from '@rfs/protocol/exceptions';
+import { hasSubcode, refusalError } from '@rfs/protocol/exceptions';
 import { CipherSuiteProto, CryptoProtocolVersionProto, type FileEncryptionInfoProto } from '@rfs/protocol/messages';
 import { describeFetchError, parseRemoteException } from '../http/index.js';
 import { type FileEncryptionKey, OPENSSL_CIPHERS } from './cipher.js';
@@ -63,7 +63,7 @@ export class KmsClient {
     this.urls = hosts.split(';').map((host) => `${scheme?.toLowerCase()}://${host}${base}`);
     if (scheme === undefined || !this.urls.every((url) => URL.canParse(url))) {
       const text = `The key provider ${options.uri} is not the address of a KMS, such as kms://https@host:9600/kms`;
-      throw new FailureError(failure('IOException', text));
+      throw refusalError('IOException', text);
     }
     this.uri = options.uri;
     this.options = options;
@@ -130,7 +130,7 @@ export class KmsClient {
     const { keyName: name, ezKeyVersionName, iv } = info;
     const algorithm = OPENSSL_CIPHERS.get(SUITE_NAMES.get(info.suite) ?? '')?.(8 * info.key.length);
     if (algorithm === undefined || info.cryptoProtocolVersion !== CryptoProtocolVersionProto.ENCRYPTION_ZONES) {
-      throw new FailureError(failure('IOException', `The cipher of the key ${name} is not known to this client`));
+      throw refusalError('IOException', `The cipher of the key ${name} is not known to this client`);
     }
     const body = { name, iv: Buffer.from(iv).toString('base64'), material: Buffer.from(info.key).toString('base64') };
     const path = `keyversion/${encodeURIComponent(ezKeyVersionName)}/_eek?eek_op=decrypt`;
@@ -153,7 +153,7 @@ export class KmsClient {
   }
 
   private malformed(expected: string): FailureError {
-    return new FailureError(failure('IOException', `The KMS ${this.uri} did not respond with ${expected}`));
+    return refusalError('IOException', `The KMS ${this.uri} did not respond with ${expected}`);
   }
 
   /** @param isIdempotent if false, no other host is tried once a host may have received the call */
@@ -172,7 +172,7 @@ export class KmsClient {
         if (!isIdempotent && !hasSubcode(error.failure, 'NOT_SENT')) break;
       }
     }
-    throw new FailureError(failure('ConnectException', reasons.join('; ') || 'the client of the KMS is closed'));
+    throw refusalError('ConnectException', reasons.join('; ') || 'the client of the KMS is closed');
   }
 
   /** @param mayRepeat if true, the request is retried once when the host closes the connection */
@@ -203,15 +203,13 @@ export class KmsClient {
       if (mayRepeat && CLOSED_ERRORS.includes(code) && !this.isClosed)
         return this.request(base, method, path, body, false);
       const message = `no response from the KMS at ${url.host}: ${describeFetchError(error)}`;
-      throw new FailureError(
-        failure('ConnectException', message, CONNECT_ERRORS.includes(code) ? 'NOT_SENT' : undefined),
-      );
+      throw refusalError('ConnectException', message, CONNECT_ERRORS.includes(code) ? 'NOT_SENT' : undefined);
     } finally {
       timer.cancel();
       this.running.delete(call);
     }
     const answered = `the KMS at ${url.host} responded with ${status}`;
-    if (UNAVAILABLE.includes(status)) throw new FailureError(failure('ConnectException', answered));
+    if (UNAVAILABLE.includes(status)) throw refusalError('ConnectException', answered);
     const advice =
       status === 401 ? ': authentication is required. Use kinit, or a token file from "rfs token create"' : '';
     if (status >= 300) throw new FailureError(parseRemoteException(text, answered + advice));
@@ -226,8 +224,7 @@ export class KmsClient {
 
 /** Rejects "." and "..", which a URL would treat as path segments. */
 function keyPath(name: string): string {
-  if (/^\.{0,2}$/.test(name))
-    throw new FailureError(failure('IllegalArgumentException', `"${name}" is not the name of a key`));
+  if (/^\.{0,2}$/.test(name)) throw refusalError('IllegalArgumentException', `"${name}" is not the name of a key`);
   return `key/${encodeURIComponent(name)}`;
 }
 

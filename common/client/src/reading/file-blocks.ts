@@ -1,7 +1,6 @@
 import { type Clock, pause } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
 import { type ErasureCodingPolicy, ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { FileEncryptionInfoProto, LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import type { ClientSettings } from '../settings/index.js';
@@ -106,8 +105,9 @@ export class FileBlocks {
       const last = await this.record(await this.locate(0));
       if (last.kind === 'known') return;
       if (retries <= 0) {
-        throw new FailureError(
-          failure('IOException', `Cannot obtain block length of the last block of ${this.path}: ${last.reason}`),
+        throw refusalError(
+          'IOException',
+          `Cannot obtain block length of the last block of ${this.path}: ${last.reason}`,
         );
       }
       await pause(this.clock, this.settings.lastBlockLengthRetryMs);
@@ -153,12 +153,12 @@ export class FileBlocks {
       rfsIsRepair: this.expected.isRepair,
     });
     if (locations === undefined || (fileId !== undefined && locations.rfsFileId !== fileId)) {
-      throw new FailureError(failure('FileNotFoundException', `File does not exist: ${this.path}`));
+      throw refusalError('FileNotFoundException', `File does not exist: ${this.path}`);
     }
     const { fileEncryptionInfo: encryption } = locations;
     // Each file has its own IV, which a re-encryption keeps. The key of the old file would turn the new one into garbage.
     if (this.first !== undefined && Buffer.compare(this.encryption?.iv ?? NO_IV, encryption?.iv ?? NO_IV) !== 0) {
-      throw new FailureError(failure('IOException', `${this.path} was replaced by another file while it was read`));
+      throw refusalError('IOException', `${this.path} was replaced by another file while it was read`);
     }
     this.first ??= { fileEncryptionInfo: encryption, rfsFileId: locations.rfsFileId, rfsVersion: locations.rfsVersion };
     return locations;

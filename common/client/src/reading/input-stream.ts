@@ -2,7 +2,7 @@ import { type Clock, pause, type Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
-import { failure } from '@rfs/protocol/exceptions';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
 import type { DatanodeInfoProto, FileEncryptionInfoProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { createCipherAtOffset, type FileEncryptionKey } from '../kms/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -341,7 +341,7 @@ export class DfsInputStream {
   private missing(at: number, block: FileBlock | undefined, attempts?: Attempts): FailureError {
     const { path } = this.options;
     if (block === undefined) {
-      return new FailureError(failure('BlockMissingException', `Could not obtain block at byte ${at} of file ${path}`));
+      return refusalError('BlockMissingException', `Could not obtain block at byte ${at} of file ${path}`);
     }
     const { poolId, blockId, generationStamp } = block.located.b;
     const name = `${poolId}:blk_${idToText(blockId)}_${generationStamp}`;

@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto, LocatedBlocksProto } from '@rfs/protocol/messages';
 import type { DfsClient } from '../dfs/index.js';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -80,7 +80,7 @@ export async function examineDamagedFile(
 }
 
 export function ioExceptionError(message: string): FailureError {
-  return new FailureError(failure('IOException', message));
+  return refusalError('IOException', message);
 }
 
 /** The namenode may list an unfinished last block only separately. */

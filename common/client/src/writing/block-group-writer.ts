@@ -1,6 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
 import { type ErasureCodingPolicy, MISSING_DATANODE_PLACEHOLDER } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { DatanodeInfoProto, ExtendedBlockProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { internalBlocksOf } from '../reading/index.js';
 import { formatDatanodeAddress } from './block-in-progress.js';
@@ -108,6 +107,6 @@ export class BlockGroupWriter {
     const { parityUnits } = this.policy;
     if (problems.length <= parityUnits) return;
     const text = `Failed: the number of failed blocks = ${problems.length} > the number of parity blocks = ${parityUnits}`;
-    throw new FailureError(failure('IOException', `${text} in ${this.options.path} (${problems.join('; ')})`));
+    throw refusalError('IOException', `${text} in ${this.options.path} (${problems.join('; ')})`);
   }
 }

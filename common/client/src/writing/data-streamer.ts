@@ -1,6 +1,6 @@
 import type { Timer } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   type ExtendedBlockProto,
   type LocatedBlockProto,
@@ -102,8 +102,7 @@ export class DataStreamer implements PipelineEvents {
 
   /** Stops writing with this error. Every later call throws it. */
   fail(error: Error): void {
-    this.failure ??=
-      error instanceof FailureError ? error : new FailureError(failure('IOException', error.stack ?? error.message));
+    this.failure ??= error instanceof FailureError ? error : refusalError('IOException', error.stack ?? error.message);
     this.close();
   }
 
@@ -217,7 +216,7 @@ export class DataStreamer implements PipelineEvents {
     const { settings } = this.options;
     if (!problem.restarting && ++this.recoveries > settings.pipelineRecoveryRetries) {
       const text = `Failing write. Tried pipeline recovery ${settings.pipelineRecoveryRetries} times without success.`;
-      throw new FailureError(failure('IOException', `${text} Last error: ${problem.message}`));
+      throw refusalError('IOException', `${text} Last error: ${problem.message}`);
     }
     const block = this.block!;
     const closing = block.stage === Stage.PIPELINE_CLOSE;

@@ -1,7 +1,7 @@
 import { pause } from '@rfs/base/env';
 import { backoffDelayMs, FailureError, isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   AddBlockFlagProto,
   type DatanodeInfoProto,
@@ -52,7 +52,7 @@ export async function retryCloseUntilReplicated<T>(
     if (result !== undefined) return result;
     if (attempt > settings.locateRetries) {
       const text = `Unable to close file because the last block ${last && idToText(last.blockId)} does not have enough number of replicas.`;
-      throw new FailureError(failure('IOException', text));
+      throw refusalError('IOException', text);
     }
     await backOff(options, attempt);
   }

@@ -1,7 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
 import { contentVersionOf } from '@rfs/protocol/attributes';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
+import { type HdfsFailure, refusalError } from '@rfs/protocol/exceptions';
 import type { ExtendedBlockProto } from '@rfs/protocol/messages';
 import type { FileEncryptionKey } from '../kms/index.js';
 import type { BlockWriter, BlockWriterOptions, SyncOptions } from './block-writer.js';
@@ -116,7 +116,7 @@ export class DfsOutputStream {
   /** Stops writing. Nothing more is sent, and the file keeps the data that it has. */
   abort(): void {
     if (this.state === 'closed') return;
-    this.writer.fail(new FailureError(failure('IOException', `the writer of ${this.options.path} was aborted`)));
+    this.writer.fail(refusalError('IOException', `the writer of ${this.options.path} was aborted`));
     this.end('left open');
   }
 
@@ -157,7 +157,7 @@ export class DfsOutputStream {
 
   private beginOperation(): void {
     this.writer.check();
-    if (this.state !== 'open') throw new FailureError(failure('IOException', `${this.options.path} is closed`));
+    if (this.state !== 'open') throw refusalError('IOException', `${this.options.path} is closed`);
     this.isUsed = true;
   }
 }

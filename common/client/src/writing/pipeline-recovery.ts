@@ -1,6 +1,6 @@
 import { pause } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { isFailure } from '@rfs/base/failure';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type ExtendedBlockProto, OpWriteBlockProto_BlockConstructionStage as Stage } from '@rfs/protocol/messages';
 import { BlockInProgress, formatDatanodeAddress, pipelineTargetsOf } from './block-in-progress.js';
 import type { ExcludedNodes } from './excluded-nodes.js';
@@ -41,7 +41,8 @@ export class PipelineRecovery {
       );
       block.current.numBytes = 0;
       const { nodes } = block.targets;
-      if (nodes.length === 0) throw fault(`the namenode returned no datanodes for a block of ${path}`);
+      if (nodes.length === 0)
+        throw refusalError('IOException', `the namenode returned no datanodes for a block of ${path}`);
       const pipeline = await block.connect(this.options, this.events, Stage.PIPELINE_SETUP_CREATE, 0);
       if (pipeline instanceof Pipeline) return { block, pipeline };
       const bad = nodes[pipeline.badIndex]!;
@@ -49,7 +50,7 @@ export class PipelineRecovery {
       excluded.add(bad);
       await namenodes.call('abandonBlock', { b: block.current, src: path, holder: clientName, fileId });
     }
-    throw fault(`Unable to create new block of ${path} (${failures.join('; ')})`);
+    throw refusalError('IOException', `Unable to create new block of ${path} (${failures.join('; ')})`);
   }
 
   /**
@@ -87,7 +88,7 @@ export class PipelineRecovery {
       await this.updatePipeline(block, generationStamp);
       return pipeline;
     }
-    throw fault(`the writer of ${this.options.path} was aborted`);
+    throw refusalError('IOException', `the writer of ${this.options.path} was aborted`);
   }
 
   private async updatePipeline(block: BlockInProgress, generationStamp: number): Promise<void> {
@@ -109,7 +110,10 @@ export class PipelineRecovery {
     const { nodes } = block.targets;
     if (nodes.length <= 1) {
       const all = [...block.failed, ...nodes].map(formatDatanodeAddress).join(', ');
-      throw fault(`All datanodes [${all}] are bad. Aborting... (${formatDatanodeAddress(nodes[0]!)}: ${message})`);
+      throw refusalError(
+        'IOException',
+        `All datanodes [${all}] are bad. Aborting... (${formatDatanodeAddress(nodes[0]!)}: ${message})`,
+      );
     }
     block.dropNode(Math.min(badIndex, nodes.length - 1), message);
   }
@@ -124,7 +128,8 @@ export class PipelineRecovery {
     const reason = await this.addDatanode(block);
     if (reason === undefined || settings.replaceDatanodeBestEffort) return;
     if (settings.replaceDatanodeMinimum > 0 && count >= settings.replaceDatanodeMinimum) return;
-    throw fault(
+    throw refusalError(
+      'IOException',
       `Failed to replace a bad datanode on the existing pipeline of ${this.options.path} ` +
         `(${block.failures.join('; ')}): ${reason}. The policy ` +
         `${settings.replaceDatanode} is set by 'dfs.client.block.write.replace-datanode-on-failure.policy'.`,
@@ -187,8 +192,4 @@ function recoveryStage(stage: Stage): Stage {
     default:
       return Stage.PIPELINE_SETUP_STREAMING_RECOVERY;
   }
-}
-
-function fault(message: string): FailureError {
-  return new FailureError(failure('IOException', message));
 }

@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { RfsPublishModeProto, type XAttrProto } from '@rfs/protocol/messages';
 import type { RequestOf } from '@rfs/protocol/service';
 import type { NamenodeCalls } from '../namenodes/index.js';
@@ -58,7 +57,7 @@ export async function publishStagedFile(
       await namenodes.call('rename2', { src, dst: response.besideTarget, overwriteDest: false });
       src = response.besideTarget;
     }
-    throw new FailureError(failure('RetriableException', `${dst} is being moved to another nameservice`));
+    throw refusalError('RetriableException', `${dst} is being moved to another nameservice`);
   } catch (error) {
     // Restore the staged file's original name, which the caller knows. The original error is reported.
     if (src !== path) await namenodes.attempt('rename2', { src, dst: path, overwriteDest: false });

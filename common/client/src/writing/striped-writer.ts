@@ -1,6 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { ExtendedBlockProto } from '@rfs/protocol/messages';
 import { ErasureCoder } from '../erasure-coder/index.js';
 import { BlockGroupWriter } from './block-group-writer.js';
@@ -33,7 +32,7 @@ export class StripedWriter implements BlockWriter {
     this.coder = new ErasureCoder(policy);
     if (policy.cellSizeBytes % bytesPerChecksum !== 0) {
       const text = `dfs.bytes-per-checksum (${bytesPerChecksum}) must divide the cell size of ${policy.name}`;
-      throw new FailureError(failure('IOException', `Cannot write ${path}: ${text}.`));
+      throw refusalError('IOException', `Cannot write ${path}: ${text}.`);
     }
     this.options = options;
     this.policy = policy;

@@ -1,4 +1,4 @@
-import { Failure } from '@rfs/base/failure';
+import { Failure, FailureError } from '@rfs/base/failure';
 import { type FailureSubcode, parseSubcode } from './subcodes.js';
 import { type ExceptionCode, type ExceptionSpec, exceptionTable } from './table.js';
 
@@ -16,6 +16,11 @@ export function failure<Code extends ExceptionCode>(
   subcode?: FailureSubcode,
 ): HdfsFailure<Code> {
   return new Failure(code, message, subcode);
+}
+
+/** A {@link failure} that can be thrown. Throwing is slow, so hot paths return the failure instead. */
+export function refusalError(code: ExceptionCode, message: string, subcode?: FailureSubcode): FailureError {
+  return new FailureError(failure(code, message, subcode));
 }
 
 /** The refusal for a call that has triggered a bug in rfs. */

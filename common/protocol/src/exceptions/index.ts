@@ -6,6 +6,7 @@ export {
   type HdfsFailure,
   javaClassOf,
   parseRetriableCause,
+  refusalError,
   refusalForInternalError,
   superuserRefusal,
   wrapAsRetriable,

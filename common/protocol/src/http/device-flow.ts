@@ -1,6 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
 import type { HttpConnections } from '@rfs/base/tls';
-import { failure } from '../exceptions/index.js';
+import { refusalError } from '../exceptions/index.js';
 import type { LoginMethods } from './login-routes.js';
 import { providerFetch } from './oidc.js';
 
@@ -36,6 +35,6 @@ export async function loginWithDeviceFlow(
   } catch (error) {
     const { message, error: code, cause } = error as Error & { readonly error?: string };
     const reason = code ?? (cause instanceof Error ? cause.message : message);
-    throw new FailureError(failure('AuthenticationException', `the login at ${issuer} has failed: ${reason}`));
+    throw refusalError('AuthenticationException', `the login at ${issuer} has failed: ${reason}`);
   }
 }

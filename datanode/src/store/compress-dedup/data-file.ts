@@ -1,10 +1,10 @@
 /** The data file of a finalized replica is plain or compressed. Only this module distinguishes the two. */
 import { catchFileNotFound } from '@rfs/base/disk';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { readFileRange, writeFileRange } from '../content/integrity.js';
 import type { BlockFile, FileSystem, ReplicaContent } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { decodeMetaHeader, META_HEADER_BYTES, metaFileLength } from '../disk/meta-header.js';
-import { refusalError } from '../refusal.js';
 import {
   COMPRESSION_FRAME_BYTES,
   CompressedFile,

@@ -1,3 +1,4 @@
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { BlockFile, FileSystem, ReplicaContent } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import {
@@ -9,7 +10,6 @@ import {
   metaFileLength,
 } from '../disk/meta-header.js';
 import { PREALLOCATION_BYTES } from '../disk/system-calls.js';
-import { refusalError } from '../refusal.js';
 import { continueCrc } from './chunk-checksums.js';
 import { longestPrefixMatchingCrc, readFileRange, syncOpenFile, writeFileRange } from './integrity.js';
 

@@ -1,8 +1,8 @@
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { Block } from '../block.js';
 import { updateSpaceSavings } from '../compress-dedup/replace-data.js';
 import type { JobThrottle } from '../jobs/job-throttle.js';
 import { CorruptReplica } from '../jobs/verify.js';
-import { refusalError } from '../refusal.js';
 import { readableReplicaView } from '../replica-location.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { reportFinalizedReplica } from '../writing/finalize.js';

@@ -1,6 +1,6 @@
 import { maxOf, minOf } from '@rfs/base/collections';
 import type { Random } from '@rfs/base/env';
-import { refusalError } from '../refusal.js';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { StorageType, Volume } from './volume.js';
 
 /** Chooses the volume for a new replica. */

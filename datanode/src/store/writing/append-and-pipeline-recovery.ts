@@ -1,11 +1,11 @@
 import { FailureError } from '@rfs/base/failure';
 import { type GenerationStamp, idToText } from '@rfs/base/ids';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
 import { truncateToVerified } from '../content/integrity.js';
 import { type AppendChecksumState, truncateReplica } from '../content/last-chunk.js';
 import { subdirOf } from '../disk/layout.js';
 import { ChecksumType } from '../disk/meta-header.js';
-import { refusalError } from '../refusal.js';
 import { closeReplicaFiles } from '../replica-files.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { UnfinalizedReplica } from '../unfinalized-replica.js';

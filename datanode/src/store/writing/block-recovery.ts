@@ -1,10 +1,10 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
 import { copyFile, withOpenFile } from '../compress-dedup/data-file.js';
 import { readChecksumFormat, truncateReplica } from '../content/last-chunk.js';
 import { isOutOfSpace } from '../disk/resource-exhaustion.js';
 import { replicaDiskUsage } from '../disk/space.js';
-import { refusalError } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
 import { type ReplicaState, UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';

@@ -1,8 +1,8 @@
 import type { GenerationStamp } from '@rfs/base/ids';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { closeOperationsFor, RollbackFailed, runFileOperations } from '../disk/file-operations.js';
 import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { refusalError } from '../refusal.js';
 import type { ReplicaStore } from '../replica-store.js';
 import { replicaPaths, type UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';

@@ -1,9 +1,9 @@
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
 import type { AppendChecksumState } from '../content/last-chunk.js';
 import { openFilePair } from '../disk/file-operations.js';
 import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import { refusalError } from '../refusal.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import type { ActiveReplicaWriter, UnfinalizedReplica } from '../unfinalized-replica.js';
 

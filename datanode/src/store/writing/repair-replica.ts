@@ -1,6 +1,6 @@
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
 import type { ChecksumFormat } from '../disk/meta-header.js';
-import { refusalError } from '../refusal.js';
 import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { createReplicaWithFiles } from './create-replica.js';

@@ -4,7 +4,7 @@ import type { LossReportEntry } from '@rfs/base/loss-report';
 import { systemClock } from '@rfs/base/system';
 import type { DfsAdminClient } from '@rfs/cli/commands/dfsadmin';
 import { createAdminCommand } from '@rfs/cli/commands/dfsadmin';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { fetchRestoreLosses } from './losses.js';
 
@@ -29,7 +29,7 @@ export const adoptNewerReplicas = createAdminCommand({
     async (admin, { terminal }) => {
       // Otherwise each call would wait for the end of safe mode.
       if ((await admin.namenodes.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_GET })).result)
-        throw new FailureError(failure('IOException', 'The cluster is in safe mode. See "rfs restore --report" first'));
+        throw refusalError('IOException', 'The cluster is in safe mode. See "rfs restore --report" first');
       const { adoptable } = await fetchRestoreLosses(admin.web);
       const changes = new Map(adoptable.map((file) => [file.path, describeChange(file)]));
       // A snapshot shares the block with its live file.
@@ -48,7 +48,7 @@ export const adoptNewerReplicas = createAdminCommand({
       }
       for (const src of adopted) await untilClosed(admin, src);
       const text = `Files that have adopted their newer replicas: ${adopted.length} of ${paths.length}.`;
-      if (adopted.length < paths.length) throw new FailureError(failure('IOException', text));
+      if (adopted.length < paths.length) throw refusalError('IOException', text);
       return [{ adopted }, text];
     },
 });
@@ -62,10 +62,8 @@ async function untilClosed({ namenodes }: DfsAdminClient, src: string): Promise<
     if ((await namenodes.call('isFileClosed', { src })).result) return;
     await pause(systemClock, POLL_MS);
   }
-  throw new FailureError(
-    failure(
-      'IOException',
-      `The recovery of ${src} is still in progress. "rfs fsck -openforwrite -explain" shows what it is waiting for`,
-    ),
+  throw refusalError(
+    'IOException',
+    `The recovery of ${src} is still in progress. "rfs fsck -openforwrite -explain" shows what it is waiting for`,
   );
 }

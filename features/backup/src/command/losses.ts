@@ -12,7 +12,7 @@ import {
 } from '@rfs/client/http';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { type RestoreLossReportLine, UnpackedBackup } from '@rfs/namenode/node';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
 
 const HELP = `rfs restore --report [FILE]
@@ -102,7 +102,7 @@ async function lossLines({ authority, http }: NamenodeHttpContext): Promise<Rest
   const last = lines.at(-1);
   if (last?.kind === 'walked') return lines;
   const reason = last?.kind === 'failed' ? last.message : 'the response is incomplete';
-  throw new FailureError(failure('IOException', `The check of the files has failed: ${reason}`));
+  throw refusalError('IOException', `The check of the files has failed: ${reason}`);
 }
 
 /** The files of a backup whose inodes no nameservice has, and those that were open if it was taken at `openAtMs`. */

@@ -2,7 +2,7 @@ import { type FileHandle, mkdtemp, open, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { ExportListener, RunningExport } from '../export/exports.js';
 
 /**
@@ -37,7 +37,7 @@ export async function writeExportToFile(
       begun: () => undefined,
       chunk: (bytes) => {
         length += bytes.length;
-        if (length > maxBytes) return reject(new FailureError(failure('IllegalArgumentException', TOO_LARGE)));
+        if (length > maxBytes) return reject(refusalError('IllegalArgumentException', TOO_LARGE));
         writes = writes.then(() => file.appendFile(bytes)).then(() => running?.more(), reject);
       },
       ended: () => void writes.then(() => resolve(length)),

@@ -2,8 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { QueryProcessInput, QueryProcessOutput } from './messages.js';
 
 const PROGRAM = fileURLToPath(new URL('./query-process.js', import.meta.url));
@@ -75,5 +74,5 @@ async function readAnswer(output: Readable, kill: () => void): Promise<string | 
 
 /** Throws the refusal of a query that is invalid or exceeds a limit. */
 export function throwQueryRefusal(message: string): never {
-  throw new FailureError(failure('IllegalArgumentException', message));
+  throw refusalError('IllegalArgumentException', message);
 }

@@ -2,7 +2,7 @@ import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { isPathWithin } from '@rfs/base/text';
 import type { FileStatus } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { setAttributes } from './attributes.js';
 import type { ClusterDirectory } from './cluster-directory.js';
 import { copyRange } from './content.js';
@@ -76,8 +76,7 @@ async function appendTail(path: string, tail: StagedAppend, { target, clock }: A
   const untilMs = clock.monotonicMs() + RECOVERY_TIMEOUT_MS;
   // Another call of recoverLease would begin the recovery again.
   for (let isClosed = await client.recoverLease(file); !isClosed; isClosed = await client.isFileClosed(file)) {
-    if (clock.monotonicMs() > untilMs)
-      throw new FailureError(failure('IOException', `The lease of ${file} is not recovered yet`));
+    if (clock.monotonicMs() > untilMs) throw refusalError('IOException', `The lease of ${file} is not recovered yet`);
     await pause(clock, RECOVERY_POLL_MS);
   }
   const lengthBytes = (await target.status(path))?.lengthBytes ?? 0;

@@ -1,6 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { baseName, isPathIncludedInMirror } from './paths.js';
 
 /** A directory of a cluster, or one of its snapshots. */
@@ -46,8 +45,7 @@ export class ClusterDirectory {
   /** Throws FileNotFoundException if there is no such entry. */
   async existing(path: string): Promise<FileStatus> {
     const status = await this.status(path);
-    if (status === undefined)
-      throw new FailureError(failure('FileNotFoundException', `${this.absolute(path)} has disappeared`));
+    if (status === undefined) throw refusalError('FileNotFoundException', `${this.absolute(path)} has disappeared`);
     return status;
   }
 

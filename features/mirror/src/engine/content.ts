@@ -2,7 +2,7 @@ import { ByteReader } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 
 /** Called for each piece that is read. It may delay the next piece, or throw. */
 export type BytesReadCallback = (count: number) => Promise<void>;
@@ -67,7 +67,6 @@ async function readRange(
     await take?.(piece);
     await onBytes(piece.length);
   }
-  if (position !== toBytes)
-    throw new FailureError(failure('IOException', `${path} ends after ${position} of ${toBytes} bytes`));
+  if (position !== toBytes) throw refusalError('IOException', `${path} ends after ${position} of ${toBytes} bytes`);
   return crc;
 }

@@ -1,7 +1,7 @@
 import { BandwidthThrottler } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { SnapshotDiffEntry } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { ClusterDirectory } from './cluster-directory.js';
 import { ComparisonScope } from './comparison-scope.js';
 import { isLocked } from './lock.js';
@@ -119,7 +119,7 @@ export class Mirror {
 
     // The source's owner may have deleted the snapshot during the round, which would make all entries appear deleted.
     if (!(await source.hasSnapshot(snapshot)))
-      throw new FailureError(failure('IOException', `The snapshot ${snapshot} of ${source.uri} was deleted`));
+      throw refusalError('IOException', `The snapshot ${snapshot} of ${source.uri} was deleted`);
     await target.refuseForeignChanges(this.state);
     this.state = await target.finishRound(
       await target.store({

@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { depthOf, parentOf } from './paths.js';
 import type { DetectedChanges } from './plan.js';
 
@@ -16,7 +16,7 @@ const PERMANENT = /^[^/]*Pathname too long|^Access is denied for .* the superuse
 export function checkPathLength(path: string): void {
   if (path.length <= LIMITS.chars && depthOf(path.slice(1)) <= LIMITS.levels) return;
   const text = `Pathname too long. Limit ${LIMITS.chars} characters, ${LIMITS.levels} levels`;
-  throw new FailureError(failure('IOException', text));
+  throw refusalError('IOException', text);
 }
 
 /** The entries that a round could not copy. The target keeps what it has of them, and the next round tries again. */
@@ -37,7 +37,7 @@ export class SkippedEntries {
     const cause = error.failure.message.split('\n', 1)[0]!;
     if (!this.skipsAll && !PERMANENT.test(cause)) {
       const text = `./${path} cannot be copied: ${cause}. If this persists, remove it from the source, or use --skip-failed`;
-      this.failRound(new FailureError(failure('IOException', text)));
+      this.failRound(refusalError('IOException', text));
     }
     this.causes.set(path, cause);
   }

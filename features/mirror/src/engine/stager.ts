@@ -1,7 +1,6 @@
-import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, FileStatus } from '@rfs/client/dfs';
 import { ecPolicyFromProto, REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { differingAttributes, fetchMirroredAttributes, type MirroredAttributes, setAttributes } from './attributes.js';
 import type { ClusterDirectory } from './cluster-directory.js';
 import type { ComparisonScope } from './comparison-scope.js';
@@ -276,7 +275,7 @@ export class Stager {
       !isComplete ||
       (!copy.isEncrypted && (await filePrefixCrc32c(target.client, copy, copy.lengthBytes, onBytes)) !== crc)
     ) {
-      throw new FailureError(failure('IOException', `${copy.path} differs from ${file.path}, of which it is a copy`));
+      throw refusalError('IOException', `${copy.path} differs from ${file.path}, of which it is a copy`);
     }
     onFile();
     return copy;

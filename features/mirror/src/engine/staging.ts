@@ -1,7 +1,6 @@
-import { FailureError } from '@rfs/base/failure';
 import type { FileStatus } from '@rfs/client/dfs';
 import { REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type MirroredAttributes, setAttributes } from './attributes.js';
 import type { ClusterDirectory } from './cluster-directory.js';
 import { joinPath, STAGING_DIRECTORY } from './paths.js';
@@ -29,9 +28,7 @@ export async function claimStagingDirectory(target: ClusterDirectory): Promise<F
   if (found !== undefined && !(isOwn(found) && found.mode === MODE)) await target.client.delete(found.path, true);
   const status = await createStagingDirectory(target);
   if (isOwn(status)) return status;
-  throw new FailureError(
-    failure('IOException', `${status.owner} created ${status.path}, a path that is reserved for the mirror`),
-  );
+  throw refusalError('IOException', `${status.owner} created ${status.path}, a path that is reserved for the mirror`);
 }
 
 /** The name that the target's namenode gives this process's user. With Kerberos or a token, the client cannot be sure of it. */

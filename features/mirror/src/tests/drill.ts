@@ -4,7 +4,7 @@ import { clientConfigRules, clientOptions, loadConfig } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom, systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   ClusterDirectory,
   failbackLosses,
@@ -74,7 +74,7 @@ export async function runKilledRound(
   more: Partial<MirrorOptions> = {},
 ): Promise<string | undefined> {
   const mortal = [source, target].map(({ authority, root }) => openClusterDirectory(authority, root));
-  const killed = new FailureError(failure('IOException', 'killed'));
+  const killed = refusalError('IOException', 'killed');
   let last: string | undefined;
   for (const { client } of mortal) {
     const { namenodes } = client as unknown as { namenodes: { call: Call; attempt: Call } };

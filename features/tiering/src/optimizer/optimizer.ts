@@ -3,7 +3,7 @@ import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { BlockPinned, type NamenodeConnector, type WalkedFile } from '@rfs/client/data-movement';
 import type { Compression, StorageSettings } from '@rfs/protocol/attributes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   RfsCodecProto as Codec,
   type DatanodeInfoProto,
@@ -172,7 +172,7 @@ export class StorageOptimizer {
       }
       if (outcome !== Outcome.DONE) {
         const blocks = `blk_${block.blockId} and blk_${original.block.blockId}`;
-        throw new FailureError(failure('IOException', `${blocks} differ on ${id.ipAddr}:${id.xferPort}. Run rfs fsck`));
+        throw refusalError('IOException', `${blocks} differ on ${id.ipAddr}:${id.xferPort}. Run rfs fsck`);
       }
       this.counts.shared++;
     }

@@ -14,7 +14,7 @@ import {
   S3_OBJECT_XATTR,
   S3_UPLOAD_XATTR,
 } from '@rfs/protocol/attributes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   HdfsFileStatusProto_FileType as FileType,
   type RfsEntryProto,
@@ -78,7 +78,7 @@ export class ExpirationPass {
       const { fs } = await this.call('getFileInfo', { src: this.top });
       if (fs?.owner === this.lifecycle.owner) return void (await this.walk(''));
       const text = `its lifecycle rules act as ${this.lifecycle.owner}, who no longer owns it. Set them again`;
-      throw new FailureError(failure('AccessControlException', text));
+      throw refusalError('AccessControlException', text);
     });
   }
 
@@ -168,7 +168,7 @@ export class ExpirationPass {
     const { zone } = await this.call('getEZForPath', { src: posix.dirname(src) });
     let path = `${resolveTrashRoot(above, zone?.path, owner, `${homes}/${owner}`)}/Current`;
     if (await this.isInMirrorTarget(path))
-      throw new FailureError(failure('IOException', `the trash ${path} is in the target of a mirror`));
+      throw refusalError('IOException', `the trash ${path} is in the target of a mirror`);
     const names = src.split('/').slice(1);
     for (const [depth, name] of names.entries()) {
       const { fs } = await this.call('getFileInfo', { src: `${path}/${name}` });

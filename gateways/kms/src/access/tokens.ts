@@ -1,8 +1,8 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { isFailure } from '@rfs/base/failure';
 import { nextTokenSequenceNumber } from '@rfs/base/ids';
 import { KMS_TOKEN_KIND } from '@rfs/client/kms';
-import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import { type ExceptionCode, refusalError } from '@rfs/protocol/exceptions';
 import type { TokenProto } from '@rfs/protocol/messages';
 import {
   type DelegationTokenIdentifier,
@@ -37,7 +37,7 @@ const MAX_TOKENS_PER_USER = 2000;
 const MAX_RENEWER_LENGTH = 256;
 
 function refuse(code: ExceptionCode, text: string): never {
-  throw new FailureError(failure(code, text));
+  throw refusalError(code, text);
 }
 
 /**

@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
-import { FailureError } from '@rfs/base/failure';
 import { createCipherAtOffset, type Edek, type KeyMetadata, type KmsKeySpec, OPENSSL_CIPHERS } from '@rfs/client/kms';
-import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import { type ExceptionCode, refusalError } from '@rfs/protocol/exceptions';
 import type { EncryptedJsonFile } from './master-key.js';
 
 /** A key of encryption zones, with all its versions. */
@@ -36,7 +35,7 @@ const KEY_NAME = /^[a-z0-9_][a-z0-9_.:+= -]{0,254}$/;
 const IV_BYTES = 16;
 
 function refuse(code: ExceptionCode, text: string): never {
-  throw new FailureError(failure(code, text));
+  throw refusalError(code, text);
 }
 
 /**

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { isFailure } from '@rfs/base/failure';
 import { type Edek, edekFromJson, edekToJson } from '@rfs/client/kms';
-import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import { type ExceptionCode, refusalError } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import { tokenFromUrlString, tokenUrlString } from '@rfs/protocol/tokens';
 import type { Caller, KeyPermission, KmsAcls, KmsDelegationTokens, KmsPermission } from '../access/index.js';
@@ -43,7 +43,7 @@ const MAX_BATCH = 10_000;
 const ACL_NAME = 'key.acl.name';
 
 function refuse(code: ExceptionCode, text: string): never {
-  throw new FailureError(failure(code, text));
+  throw refusalError(code, text);
 }
 
 /** Throws unless the caller has one of the permissions. */

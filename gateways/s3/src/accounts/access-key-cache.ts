@@ -1,6 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { RfsS3SecretProto } from '@rfs/protocol/messages';
 
 /** How long a response of the namenodes is cached. A revoked or expired key therefore works for at most this long. */
@@ -61,7 +60,7 @@ export class AccessKeyCache {
     let lookup = this.lookups.get(accessKeyId);
     if (lookup === undefined) {
       if (!this.known.has(accessKeyId) && this.lookups.size >= MAX_ACCESS_KEY_LOOKUPS) {
-        throw new FailureError(failure('RetriableException', 'Too many unknown access keys at once'));
+        throw refusalError('RetriableException', 'Too many unknown access keys at once');
       }
       lookup = this.lookUp(accessKeyId).finally(() => this.lookups.delete(accessKeyId));
       this.lookups.set(accessKeyId, lookup);

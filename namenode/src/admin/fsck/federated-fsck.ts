@@ -1,5 +1,5 @@
 import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { pageFederatedCorruptFiles } from '../corrupt-files.js';
 import { parseJsonLines } from '../partial-results.js';
 import type { FsckCounters } from './counters.js';
@@ -31,7 +31,7 @@ export async function runFederatedFsck(
           await new Promise<void>((resume) => output.onceReady(resume));
       }
     }
-    throw new FailureError(failure('IOException', 'The check of a nameservice did not complete'));
+    throw refusalError('IOException', 'The check of a nameservice did not complete');
   };
   output.write(report.formatHeader());
   try {

@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, type Codec, MalformedBytes } from '@rfs/base/by
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
-import { failure, hasSubcode } from '@rfs/protocol/exceptions';
+import { failure, hasSubcode, refusalError } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
 import { type CallContext, type ClientMethod, hasCallId, type RequestOf, type ResponseOf } from '@rfs/protocol/service';
 import type { ServeCall } from '../../clients/index.js';
@@ -279,9 +279,7 @@ export function decodeCallResult(response: CallResult, method: ClientMethod): un
     );
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
-    throw new FailureError(
-      failure('IOException', `Invalid response to ${method} from another nameservice: ${error.message}`),
-    );
+    throw refusalError('IOException', `Invalid response to ${method} from another nameservice: ${error.message}`);
   }
 }
 

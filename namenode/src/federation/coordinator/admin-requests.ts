@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { MAX_NAMESERVICES, ROOT_GROUP } from '@rfs/base/ids';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   type DirectoryRange,
   type EntryRecord,
@@ -53,7 +53,7 @@ export interface CoordinatorRequestDeps {
 
 /** The error for an invalid request. */
 export function illegalArgumentRefusal(text: string): FailureError {
-  return new FailureError(failure('HadoopIllegalArgumentException', text));
+  return refusalError('HadoopIllegalArgumentException', text);
 }
 
 /**

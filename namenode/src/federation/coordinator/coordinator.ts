@@ -1,7 +1,7 @@
 import type { Random } from '@rfs/base/env';
 import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
-import { failure, hasSubcode } from '@rfs/protocol/exceptions';
+import { hasSubcode, refusalError } from '@rfs/protocol/exceptions';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 import type { PinnedStateProto } from '../../generated/backup.js';
@@ -150,7 +150,7 @@ export class FederationCoordinator {
   *cancel(moveId: number): Task<void> {
     if (yield* this.migrator.end(moveId, MoveState.CANCELLED)) return;
     if (this.federation.table.moves.some(({ id, state }) => id === moveId && state === MoveState.CANCELLED)) return;
-    throw new FailureError(failure('HadoopIllegalArgumentException', `No running or queued move has the id ${moveId}`));
+    throw refusalError('HadoopIllegalArgumentException', `No running or queued move has the id ${moveId}`);
   }
 
   /** Executes a rename or a delete that changes several nameservices, and returns its result. */
@@ -190,7 +190,7 @@ export class FederationCoordinator {
       for (let result = yield* settleTask(groups.current(nameservice)); isFailure(result); ) {
         if (clock.monotonicMs() >= deadlineMs) {
           const text = `The change is stored, but is not yet in effect in ${groups.federation.nameOf(nameservice)}. ${result.message}`;
-          throw new FailureError(failure('RetriableException', text));
+          throw refusalError('RetriableException', text);
         }
         yield* this.pauses.sleep(RETRY_MS);
         result = yield* settleTask(groups.current(nameservice));

@@ -3,7 +3,7 @@
 // call is retried until it can run as an ordinary delete.
 
 import { type Failure, FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
 import { MoveKind, MoveState } from '../../generated/mounts.js';
 import { type FederationSharedDirectory, type FederationState, PROCEDURE_BUSY_REFUSAL } from '../../namespace/index.js';
 import type { Task } from '../../runtime/index.js';
@@ -38,7 +38,7 @@ export function* mergeDirectoryBeforeDelete(
   const last = federation.table.moves.findLast((move) => move.kind === MoveKind.MERGE && move.path === path);
   if (last?.state === MoveState.FAILED && deps.clock.nowMs() - (last.endedMs ?? 0) < FAILURE_MS) {
     const text = `With rfs.delete.retention, ${path} must be in one nameservice before it is deleted`;
-    throw new FailureError(failure('IOException', `${text}. Its merge has failed: ${last.reason}`));
+    throw refusalError('IOException', `${text}. Its merge has failed: ${last.reason}`);
   }
   if (!mayUserTriggerSubtreeMove(federation, user)) throw new FailureError(PROCEDURE_BUSY_REFUSAL);
   yield* acceptSubtreeMove(deps, procedure, { kind: MoveKind.MERGE, path, user });

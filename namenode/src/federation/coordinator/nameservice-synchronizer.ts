@@ -2,7 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { SetPoliciesCommand } from '../../generated/command.js';
 import type { GroupStatusProto } from '../../generated/federation.js';
 import type { Nameservice } from '../../generated/mounts.js';
@@ -106,8 +106,7 @@ export class NameserviceSynchronizer {
     request: FederationRpcRequest<M>,
   ): Task<FederationRpcResponse<M>> {
     const { participant, leaders } = this.deps;
-    if (this.closed)
-      throw new FailureError(failure('StandbyException', 'This namenode no longer leads the root group'));
+    if (this.closed) throw refusalError('StandbyException', 'This namenode no longer leads the root group');
     const nameservice = typeof group === 'number' ? this.deps.machine.federation?.table.nameservices[group] : group;
     const response =
       group === ROOT_GROUP
@@ -203,9 +202,7 @@ export class NameserviceSynchronizer {
     const { machine } = this.deps;
     const name = this.federation.nameOf(nameservice);
     if (status.name !== name || status.clusterId !== machine.identity?.clusterId) {
-      throw new FailureError(
-        failure('IOException', `A different Raft group responds at the addresses of the nameservice ${name}`),
-      );
+      throw refusalError('IOException', `A different Raft group responds at the addresses of the nameservice ${name}`);
     }
     this.deps.participant.onGroupStatus(status);
     orThrow(checkMountTableCurrent(this.federation, status));

@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type Task, waitForCallback } from '../../runtime/index.js';
 
 /**
@@ -30,7 +29,7 @@ export class TwoPhaseProcedureScheduler {
     }
     const queue = this.queues.get(user) ?? [];
     if (queue.length >= MAX_WAITING_OF_USER || (user !== undefined && this.waitingCount >= MAX_WAITING))
-      throw new FailureError(failure('RetriableException', 'Too many renames between nameservices are queued'));
+      throw refusalError('RetriableException', 'Too many renames between nameservices are queued');
     this.queues.set(user, queue);
     this.waitingCount++;
     yield* waitForCallback<void>((done) => queue.push(done));

@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import type { Random } from '@rfs/base/env';
-import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
-import { failure, hasSubcode } from '@rfs/protocol/exceptions';
+import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
+import { hasSubcode, refusalError } from '@rfs/protocol/exceptions';
 import type { CallContext } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 import type {
@@ -213,5 +213,5 @@ export class TwoPhaseProcedureRunner {
 function refuseUnconfirmedTable({ blocks: { safeMode } }: TwoPhaseProcedureDeps): void {
   const { mountTableReason, outdated } = safeMode;
   if (mountTableReason !== undefined)
-    throw new FailureError(failure(outdated === undefined ? 'RetriableException' : 'IOException', mountTableReason));
+    throw refusalError(outdated === undefined ? 'RetriableException' : 'IOException', mountTableReason);
 }

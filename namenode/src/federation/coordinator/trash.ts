@@ -1,6 +1,6 @@
 import { type Failure, FailureError } from '@rfs/base/failure';
 import { isPathWithin } from '@rfs/base/text';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { RequestOf } from '@rfs/protocol/service';
 import { type EntryRecord, Intent, MoveKind, MoveState } from '../../generated/mounts.js';
 import {
@@ -55,9 +55,7 @@ export function* requestTrashSubtreeMove(
   if (hasMoved || !mayUserTriggerSubtreeMove(federation, user)) throw new FailureError(PROCEDURE_BUSY_REFUSAL);
   const last = moves.at(-1);
   if (last?.state === MoveState.FAILED && isOwn(last))
-    throw new FailureError(
-      failure('IOException', `${refusal.message}. A move of ${last.path} has failed: ${last.reason}`),
-    );
+    throw refusalError('IOException', `${refusal.message}. A move of ${last.path} has failed: ${last.reason}`);
   if (owner === mount.target || federation.sharedAt(mount.path) !== undefined) throw new FailureError(refusal);
 
   const added = yield* prepareSharedDirectory(groups, procedure, owner, {

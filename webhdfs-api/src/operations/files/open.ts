@@ -1,6 +1,5 @@
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { BINARY_CONTENT_TYPE } from '../../http/index.js';
 import { parameters } from '../../parameters/index.js';
 import type { DataOperation, DataRequest, ReadableFile } from '../operation.js';
@@ -29,7 +28,7 @@ function headerRange({ query, request }: DataRequest, lengthBytes: number): Byte
 
 function queryRange({ query }: DataRequest, lengthBytes: number): ByteRange {
   const start = query.get(parameters.offset);
-  if (start > lengthBytes) throw new FailureError(failure('EOFException', 'Cannot seek after EOF'));
+  if (start > lengthBytes) throw refusalError('EOFException', 'Cannot seek after EOF');
   return { start, lengthBytes: Math.min(lengthBytes - start, query.get(parameters.length) ?? lengthBytes) };
 }
 

@@ -1,6 +1,6 @@
 import { kerberosOptions } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
-import { failure } from '../../exceptions/index.js';
+import { refusalError } from '../../exceptions/index.js';
 import { checkServerPrincipal, type GssContext, GssSaslClient, type ServerKind } from '../../kerberos/index.js';
 import {
   type RpcSaslProto,
@@ -82,7 +82,7 @@ export class SaslClient implements ClientSaslExchange {
       if (offered(SIMPLE_AUTH)) return this.fallBack({ state: SaslState.INITIATE, auths: [SIMPLE_AUTH] });
       const why = isFailure(login) ? login.message : byKerberos === undefined ? NO_TOKEN : NO_KERBEROS;
       const methods = message.auths.map(({ method }) => method).join(', ');
-      throw new FailureError(failure('AccessControlException', `Client cannot authenticate via:[${methods}]. ${why}`));
+      throw refusalError('AccessControlException', `Client cannot authenticate via:[${methods}]. ${why}`);
     }
     const { host, address, protocol } = this.target;
     const server = { kinds: SERVERS[protocol.name] ?? ['namenode'], host, address };
@@ -110,7 +110,7 @@ export class SaslClient implements ClientSaslExchange {
       const text =
         'Server asks us to fall back to SIMPLE auth, but this client is configured to only allow secure connections. ' +
         `If that cluster is meant to be insecure, set ${kerberosOptions.fallbackToSimple.key}`;
-      throw new FailureError(failure('AccessControlException', text));
+      throw refusalError('AccessControlException', text);
     }
     this.succeed(null, { effectiveUser: this.target.user, realUser: this.target.realUser });
     return response;

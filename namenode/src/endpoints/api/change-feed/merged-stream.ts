@@ -3,7 +3,7 @@ import { maxOf } from '@rfs/base/collections';
 import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import { type Failure, FailureError } from '@rfs/base/failure';
 import { type ChangeEventBatch, ServerSentEventParser } from '@rfs/client/http';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { Identity } from '@rfs/protocol/service';
 import type { NameserviceHttpClient } from '../../nameservice-http-client.js';
 import type { ChangeFeedRange } from './range.js';
@@ -48,7 +48,7 @@ class Source {
       const { value } = await this.bytes.next().finally(() => silence.cancel());
       this.hasEnded = value === undefined;
       this.waiting = this.parser.take(this.decoder.decode(value ?? undefined, { stream: true })).reverse();
-      if (this.parser.gone !== undefined) throw new FailureError(failure('RetriableException', this.parser.gone));
+      if (this.parser.gone !== undefined) throw refusalError('RetriableException', this.parser.gone);
     }
     this.sinceMs = this.clock.monotonicMs();
   }

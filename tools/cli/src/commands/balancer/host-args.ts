@@ -1,8 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { canonicalHost, mayBeSameHost, parseHostEntry, type UriAuthority } from '@rfs/base/address';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { DatanodeIDProto } from '@rfs/protocol/messages';
 import type { BalancerHostListArgs } from './args.js';
 
@@ -22,7 +21,7 @@ export async function readDatanodeHosts(
     return hostsIn(await readFile(resolve(directory, args.file), 'utf8')).map(parseEntry);
   } catch (error) {
     const text = `Failed to read node list from file: ${args.file}: ${(error as Error).message}`;
-    throw new FailureError(failure('IllegalArgumentException', text));
+    throw refusalError('IllegalArgumentException', text);
   }
 }
 

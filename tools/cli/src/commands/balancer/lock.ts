@@ -1,7 +1,7 @@
 import { type Clock, pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { DfsClient, DfsOutputStream } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 
 /** This file is open for writing while a balancer runs, of rfs or of Apache (Balancer.BALANCER_ID_PATH). */
 const ID_PATH = '/system/balancer.id';
@@ -39,7 +39,7 @@ export class BalancerLock {
     } catch (error) {
       const isTaken = error instanceof FailureError && TAKEN.has(error.failure.code);
       if (!isTaken) throw error;
-      throw new FailureError(failure('IOException', 'Another Balancer is running.'));
+      throw refusalError('IOException', 'Another Balancer is running.');
     }
   }
 

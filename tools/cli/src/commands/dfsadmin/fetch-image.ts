@@ -2,9 +2,8 @@ import { createHash } from 'node:crypto';
 import { open, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { catchFileNotFound } from '@rfs/base/disk';
-import { FailureError } from '@rfs/base/failure';
 import { fetchFsImage } from '@rfs/client/http';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
 
 const OWNER_ONLY = 0o600;
@@ -17,7 +16,7 @@ export const fetchImageSubcommand: DfsAdminSubcommand = {
     const place = admin.localPath(wanted);
     const isDirectory = (await catchFileNotFound(stat(place), undefined))?.isDirectory() === true;
     const { name, md5, bytes } = await fetchFsImage(admin.web);
-    if (!/^fsimage_\d+$/.test(name)) throw new FailureError(failure('IOException', 'The response is not an fsimage'));
+    if (!/^fsimage_\d+$/.test(name)) throw refusalError('IOException', 'The response is not an fsimage');
     const path = isDirectory ? join(place, name) : place;
     const unfinished = `${path}.part`;
     const file = await open(unfinished, 'w', OWNER_ONLY);
@@ -27,8 +26,7 @@ export const fetchImageSubcommand: DfsAdminSubcommand = {
         hash.update(chunk);
         await file.appendFile(chunk);
       }
-      if (hash.digest('hex') !== md5)
-        throw new FailureError(failure('IOException', 'The image was corrupted in transit'));
+      if (hash.digest('hex') !== md5) throw refusalError('IOException', 'The image was corrupted in transit');
       await rename(unfinished, path);
     } finally {
       await file.close();

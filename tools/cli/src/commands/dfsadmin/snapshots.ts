@@ -1,6 +1,6 @@
-import { FailureError } from '@rfs/base/failure';
+import type { FailureError } from '@rfs/base/failure';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   HdfsFileStatusProto_FileType as FileType,
   HdfsFileStatusProto_Flags as Flag,
@@ -90,4 +90,4 @@ async function removeEmptyTrash(calls: NamenodeCalls, trash: string): Promise<vo
 const refused = (
   code: 'FileNotFoundException' | 'FileAlreadyExistsException' | 'IOException',
   text: string,
-): FailureError => new FailureError(failure(code, text));
+): FailureError => refusalError(code, text);

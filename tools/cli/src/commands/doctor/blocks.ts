@@ -3,7 +3,7 @@ import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, DfsClient } from '@rfs/client/dfs';
 import type { DatanodeJson } from '@rfs/namenode/endpoints';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   adviceFinding,
   type DoctorFinding,
@@ -130,8 +130,7 @@ function roundTrip(
     await file.close();
     const read = Buffer.alloc(BLOCK_BYTES);
     await (await client.open(path)).read(0, read);
-    if (!read.equals(bytes))
-      throw new FailureError(failure('IOException', 'the data read differs from the data written'));
+    if (!read.equals(bytes)) throw refusalError('IOException', 'the data read differs from the data written');
     const { blocks } = await client.blockLocations(path, 0, BLOCK_BYTES);
     // Truncate before deleting: undelete would retain the block, and its single replica would lower the cluster's
     // reported fault tolerance.

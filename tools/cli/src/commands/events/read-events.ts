@@ -9,7 +9,7 @@ import {
   parseRemoteException,
   ServerSentEventParser,
 } from '@rfs/client/http';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 
 export interface NamespaceEventQuery {
   readonly path: string;
@@ -61,7 +61,7 @@ export async function readNamespaceEvents(
     const causes = problems.join('; ');
     problems = [];
     if (!query.follow && systemClock.monotonicMs() - lastContactMs > TIMEOUT_MS) {
-      throw new FailureError(failure('ConnectException', `no namenode responds: ${causes}`));
+      throw refusalError('ConnectException', `no namenode responds: ${causes}`);
     }
     if (at + 1 === namenodes.length && problem !== undefined) warn(`${causes}; trying again`);
     await pause(systemClock, PAUSE_MS);

@@ -2,7 +2,7 @@ import { pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
-import { causesFailover, failure } from '@rfs/protocol/exceptions';
+import { causesFailover, refusalError } from '@rfs/protocol/exceptions';
 import { type RfsMoveProto, type RfsMoveRequestProto, RfsMoveStateProto as State } from '@rfs/protocol/messages';
 import { interruptible, type Terminal } from '../../terminal/index.js';
 import type { AdminCommandOutput } from '../dfsadmin/admin-command.js';
@@ -33,9 +33,10 @@ export async function waitForSubtreeMove(
   const move = await interruptible((stop) => follow(calls, id, terminal, stop)).finally(() => {
     if (terminal.interactive) terminal.err(WIPE);
   });
-  if (move === undefined) throw refusal(`Move ${id} continues in the background. ${nextSteps(id)}`);
-  if (move.state === State.FAILED) throw refusal(`Move ${id} of ${move.path} has failed: ${move.problem}`);
-  if (move.state === State.CANCELLED) throw refusal(`Move ${id} of ${move.path} was cancelled.`);
+  if (move === undefined) throw refusalError('IOException', `Move ${id} continues in the background. ${nextSteps(id)}`);
+  if (move.state === State.FAILED)
+    throw refusalError('IOException', `Move ${id} of ${move.path} has failed: ${move.problem}`);
+  if (move.state === State.CANCELLED) throw refusalError('IOException', `Move ${id} of ${move.path} was cancelled.`);
   const { path, targets, movedEntries, frozenMs, acceptedMs, endedMs = acceptedMs } = move;
   if (targets.length === 0) return [subtreeMoveJson(move), `${path} is already spread across all nameservices.`];
   const took = `${((endedMs - acceptedMs) / 1000).toFixed(1)} s`;
@@ -56,7 +57,8 @@ async function follow(calls: NamenodeCalls, id: number, terminal: Terminal, stop
       throw new FailureError(status);
     }
     const move = isFailure(status) ? undefined : status.moves.find((each) => each.id === id);
-    if (move === undefined && !isFailure(status)) throw refusal(`Move ${id} has ended, and is no longer listed.`);
+    if (move === undefined && !isFailure(status))
+      throw refusalError('IOException', `Move ${id} has ended, and is no longer listed.`);
     if (move?.endedMs !== undefined) return move;
     const problem = isFailure(status) ? status.message : move?.problem;
     if (problem !== undefined && problem !== told && pauseMs === LONGEST_PAUSE_MS) {
@@ -74,8 +76,4 @@ function nextSteps(id: number): string {
 function progressText({ id, state, movedEntries, copiedEntries }: RfsMoveProto): string {
   if (state === State.WAITING) return `Move ${id} is queued behind earlier moves`;
   return `Move ${id}: ${formatEntryCount(movedEntries + copiedEntries)} copied`;
-}
-
-function refusal(text: string): FailureError {
-  return new FailureError(failure('IOException', text));
 }

@@ -1,7 +1,7 @@
 import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto as State } from '@rfs/protocol/messages';
 import type { Terminal } from '../../terminal/index.js';
 import type { RaftGroupAdminClient, RaftGroupDescription } from './connection.js';
@@ -217,7 +217,7 @@ async function votes(admin: RaftGroupAdminClient, name: string): Promise<void> {
     if (found?.voter === true) return;
     if (systemClock.monotonicMs() > deadlineMs) {
       const message = found === undefined ? `${name} has not joined the group` : `${name} has not caught up`;
-      throw new FailureError(failure('SocketTimeoutException', message));
+      throw refusalError('SocketTimeoutException', message);
     }
     await pause(systemClock, LOOK_MS);
   }

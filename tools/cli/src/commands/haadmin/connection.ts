@@ -5,7 +5,7 @@ import { FailureError, orThrow } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
 import { raftGroupProtocol } from '@rfs/namenode/consensus/peers';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { Credentials } from '@rfs/protocol/rpc';
 import {
   callAsync,
@@ -66,9 +66,7 @@ export class RaftGroupAdminClient {
     const { members } = await this.describe();
     const named = members.find(({ member }) => member.name === id || String(member.id) === id || member.rpc === id);
     if (named !== undefined) return named.member.rpc;
-    throw new FailureError(
-      failure('IllegalArgumentException', `Unable to determine service address for namenode '${id}'`),
-    );
+    throw refusalError('IllegalArgumentException', `Unable to determine service address for namenode '${id}'`);
   }
 
   /** The group as its leader sees it, or as another member sees it while there is no leader. Throws FailureError. */
@@ -81,7 +79,7 @@ export class RaftGroupAdminClient {
         const answer = await this.group(rpc, 'describe', {});
         if (answer.members.length === 0) {
           const text = `The namenode at ${rpc} has not joined its Raft group yet, and no member responds. See its log`;
-          notJoined = new FailureError(failure('IOException', text));
+          notJoined = refusalError('IOException', text);
           continue;
         }
         const leader = answer.members.find(({ member }) => member.id === answer.leader);
@@ -107,7 +105,7 @@ export class RaftGroupAdminClient {
       if (group.leading) return group;
       await pause(systemClock, PAUSE_MS);
     }
-    throw new FailureError(failure('ServiceFailedException', 'No namenode is active yet. See rfs haadmin -status'));
+    throw refusalError('ServiceFailedException', 'No namenode is active yet. See rfs haadmin -status');
   }
 
   /** Sends a command to the leader, whichever member that is. Throws FailureError. */

@@ -1,7 +1,7 @@
 import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { Terminal } from '../../terminal/index.js';
 import type { RaftGroupAdminClient } from './connection.js';
 
@@ -22,7 +22,7 @@ export async function verifyMemberIntegrity(
     name === undefined
       ? (await admin.describe()).members.map(({ member }) => member)
       : [{ name, rpc: await admin.addressOf(name) }];
-  if (members.length === 0) throw new FailureError(failure('IOException', 'This node belongs to no group yet'));
+  if (members.length === 0) throw refusalError('IOException', 'This node belongs to no group yet');
   const results = await Promise.all(
     members.map(async (member) => ({ name: member.name, problem: await verifyMember(admin, member, terminal) })),
   );

@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   CipherSuiteProto,
   HdfsFileStatusProto_FileType as FileType,
@@ -120,7 +119,7 @@ async function provisionTrash(admin: DfsAdminClient, word: string): Promise<stri
     const isRight = fs.fileType === FileType.IS_DIR && (fs.permission.perm & 0o1777) === permission.perm;
     const text = `Will not provision new trash directory for encryption zone ${path}. Path already exists.`;
     const warning = isRight ? '' : ` Warning: ${src} is not a directory with the permission rwxrwxrwt`;
-    throw new FailureError(failure('FileAlreadyExistsException', text + warning));
+    throw refusalError('FileAlreadyExistsException', text + warning);
   }
   await calls.call('mkdirs', { src, masked: permission, createParent: false });
   await calls.call('setPermission', { src, permission });
@@ -130,7 +129,7 @@ async function provisionTrash(admin: DfsAdminClient, word: string): Promise<stri
 async function encryptionInfo(admin: DfsAdminClient, word: string): Promise<AdminVerbOutput> {
   const { calls, path } = admin.at(word);
   const { fs } = await calls.call('getFileInfo', { src: path });
-  if (fs === undefined) throw new FailureError(failure('FileNotFoundException', `File does not exist: ${word}`));
+  if (fs === undefined) throw refusalError('FileNotFoundException', `File does not exist: ${word}`);
   const info = fs.fileEncryptionInfo;
   if (info === undefined) throw new VerbArgumentError(`No FileEncryptionInfo found for path ${word}`, 2);
   const { keyName, ezKeyVersionName } = info;

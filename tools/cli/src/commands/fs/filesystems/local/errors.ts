@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 
 /** Converts an error of the operating system about a path. The messages are those of Hadoop's local filesystem. */
 export function translateLocalFsError(error: unknown, path: string): unknown {
@@ -8,19 +7,17 @@ export function translateLocalFsError(error: unknown, path: string): unknown {
     case undefined:
       return error;
     case 'ENOENT':
-      return new FailureError(failure('FileNotFoundException', `File ${path} does not exist`));
+      return refusalError('FileNotFoundException', `File ${path} does not exist`);
     case 'EACCES':
     case 'EPERM':
-      return new FailureError(failure('IOException', `${path} (Permission denied)`));
+      return refusalError('IOException', `${path} (Permission denied)`);
     case 'EISDIR':
-      return new FailureError(failure('IOException', `${path} (Is a directory)`));
+      return refusalError('IOException', `${path} (Is a directory)`);
     case 'ENOTDIR':
-      return new FailureError(failure('ParentNotDirectoryException', `Parent path is not a directory: ${path}`));
+      return refusalError('ParentNotDirectoryException', `Parent path is not a directory: ${path}`);
     case 'ENOSPC':
-      return new FailureError(failure('IOException', `${path}: No space left on device`));
+      return refusalError('IOException', `${path}: No space left on device`);
     default:
-      return code.startsWith('E')
-        ? new FailureError(failure('IOException', `${path}: ${(error as Error).message}`))
-        : error;
+      return code.startsWith('E') ? refusalError('IOException', `${path}: ${(error as Error).message}`) : error;
   }
 }

@@ -17,9 +17,8 @@ import {
   utimes,
 } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { FailureError } from '@rfs/base/failure';
 import type { ContentSummary, FileChecksum, FileStatus, QuotaUsage } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { localGroups, localUsers } from '../../../../users.js';
 import { baseName, joinPath, parentOf } from '../../model/path.js';
 import type { ByteSink, ByteSource, CreateOptions, OpenOptions, ShellFileSystem, SpaceStatus } from '../contract.js';
@@ -53,7 +52,7 @@ export class LocalShellFileSystem implements ShellFileSystem {
 
   async *list(path: string): AsyncGenerator<FileStatus, void> {
     const own = await this.status(path);
-    if (own === undefined) throw new FailureError(failure('FileNotFoundException', `File ${path} does not exist`));
+    if (own === undefined) throw refusalError('FileNotFoundException', `File ${path} does not exist`);
     if (own.kind !== 'directory') {
       yield own;
       return;
@@ -188,8 +187,8 @@ export class LocalShellFileSystem implements ShellFileSystem {
     const current = await on(path, () => stat(path));
     const uid = owner === undefined ? current.uid : localUsers().number(owner);
     const gid = group === undefined ? current.gid : localGroups().number(group);
-    if (uid === undefined) throw new FailureError(failure('IOException', `invalid user: '${owner}'`));
-    if (gid === undefined) throw new FailureError(failure('IOException', `invalid group: '${group}'`));
+    if (uid === undefined) throw refusalError('IOException', `invalid user: '${owner}'`);
+    if (gid === undefined) throw refusalError('IOException', `invalid group: '${group}'`);
     await on(path, () => chown(path, uid, gid));
   }
 
@@ -209,12 +208,12 @@ export class LocalShellFileSystem implements ShellFileSystem {
   }
 
   async concat(): Promise<void> {
-    throw new FailureError(failure('UnsupportedOperationException', "Dest filesystem 'file' doesn't support concat."));
+    throw refusalError('UnsupportedOperationException', "Dest filesystem 'file' doesn't support concat.");
   }
 
   private async *only(path: string): AsyncGenerator<FileStatus, void> {
     const status = await this.status(path);
-    if (status === undefined) throw new FailureError(failure('FileNotFoundException', `File ${path} does not exist`));
+    if (status === undefined) throw refusalError('FileNotFoundException', `File ${path} does not exist`);
     yield status;
   }
 }

@@ -4,7 +4,7 @@ import { FailureError } from '@rfs/base/failure';
 import { SpanKind, type Tracer } from '@rfs/base/tracing';
 import { fetchErrorToRefusal, type HttpClient, parseRemoteException } from '@rfs/client/http';
 import type { ClientSettings } from '@rfs/client/settings';
-import { causesFailover, failure } from '@rfs/protocol/exceptions';
+import { causesFailover, refusalError } from '@rfs/protocol/exceptions';
 
 export type HttpMethod = 'GET' | 'PUT' | 'POST' | 'DELETE';
 
@@ -133,5 +133,5 @@ async function checked(url: URL, answer: Promise<Response>): Promise<Response> {
   if (response.status !== 401) throw new FailureError(refusal);
   // Apache's client also treats this as a refusal (WebHdfsFileSystem.validateResponse).
   const text = refusal.code === 'AuthenticationException' ? refusal.message : response.statusText;
-  throw new FailureError(failure('AccessControlException', text));
+  throw refusalError('AccessControlException', text);
 }

@@ -1,5 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { ByteSink } from '../contract.js';
 import type { HttpMethod, WebHdfsTransport } from './transport.js';
 
@@ -38,7 +37,7 @@ export class WebHdfsUpload implements ByteSink {
     while (this.piece !== undefined && !this.isAnswered) await this.change();
     if (!this.isAnswered) return;
     await this.answer;
-    throw new FailureError(failure('IOException', 'the server responded before the upload was complete'));
+    throw refusalError('IOException', 'the server responded before the upload was complete');
   }
 
   async close(): Promise<void> {
