@@ -15,9 +15,11 @@ export { PeerHttpClient } from './api/peer-http-client.js';
 export type { ApiRoute } from './api/route.js';
 export { API_PATH_PREFIX, defineGetRoute, definePostRoute } from './api/route.js';
 export { adminActionResponseSchema } from './api/schemas/admin.js';
-export type { ProblemCauseJson } from './api/schemas/health.js';
+export type { DatanodeJson } from './api/schemas/datanodes.js';
+export type { FederationStatusJson } from './api/schemas/federation.js';
+export type { ProblemCauseJson, TopActivityReport } from './api/schemas/health.js';
 export { healthReportSchema } from './api/schemas/health.js';
-export type { ClusterOverview, StatusSeverity } from './api/schemas/overview.js';
+export type { ClusterOverview, ClusterStatusMessage, StatusSeverity } from './api/schemas/overview.js';
 export { severitySchema } from './api/schemas/overview.js';
 export {
   absolutePathSchema,

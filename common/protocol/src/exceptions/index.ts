@@ -1,12 +1,12 @@
 export {
   causesFailover,
-  codeOfJavaClass,
   exceptionSpecOf,
   failure,
   failureFromRemote,
   type HdfsFailure,
   javaClassOf,
   parseRetriableCause,
+  refusalError,
   refusalForInternalError,
   superuserRefusal,
   wrapAsRetriable,

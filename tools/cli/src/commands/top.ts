@@ -1,8 +1,8 @@
 import { fetchConsoleApiJson } from '@rfs/client/http';
+import type { TopActivityReport } from '@rfs/namenode/endpoints';
 import yargs from 'yargs';
-import type { Command } from '../contract/index.js';
 import { takeGenericOptions } from '../hadoop/index.js';
-import { parseOptions, reportCommandError, UsageError, unwrapParagraphs } from '../options/index.js';
+import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../options/index.js';
 import { formatTableLines } from '../text/index.js';
 import { DfsAdminClient } from './dfsadmin/index.js';
 
@@ -11,54 +11,33 @@ const USAGE = `$0 [options]
 Shows the busiest users, jobs, operations and directories of all namenodes. Under load the numbers are sampled.
 "rfs throttle" limits a user's request rate.`;
 
-interface Counted {
-  readonly name: string;
-  readonly count: number;
-}
-
-/** The response of `GET /api/v1/busiest`. */
-interface Busiest {
-  readonly users: readonly (Counted & { readonly operations: readonly Counted[] })[];
-  readonly jobs: readonly Counted[];
-  readonly operations: readonly Counted[];
-  readonly directories: readonly { readonly path: string; readonly count: number }[];
-  readonly throttles: readonly { readonly user: string; readonly callsPerSecond: number }[];
-  readonly unreachable: readonly string[];
-}
-
 /** `rfs top`: shows the busiest users, operations, jobs and directories of the last minutes. */
-export const topCommand: Command = {
-  async run(args, context) {
-    const { terminal } = context;
-    try {
-      const generic = takeGenericOptions(args);
-      const parser = yargs([])
-        .usage(unwrapParagraphs(USAGE))
-        .option('minutes', {
-          type: 'number',
-          default: 5,
-          describe: 'Length of the time window in minutes, from 1 to 25',
-        })
-        .option('json', { type: 'boolean', describe: 'Print JSON' })
-        .strict()
-        .wrap(100);
-      const found = await parseOptions('rfs top', parser, generic.rest, terminal);
-      if (typeof found === 'number') return found;
-      if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
-      const { web } = new DfsAdminClient(generic, context);
-      const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as Busiest;
-      terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : formatBusiest(busiest));
-      for (const address of busiest.unreachable) {
-        terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
-      }
-      return 0;
-    } catch (error) {
-      return reportCommandError('rfs top', error, terminal);
-    }
-  },
-};
+export const topCommand = createCommand('rfs top', async (args, context) => {
+  const { terminal } = context;
+  const generic = takeGenericOptions(args);
+  const parser = yargs([])
+    .usage(unwrapParagraphs(USAGE))
+    .option('minutes', {
+      type: 'number',
+      default: 5,
+      describe: 'Length of the time window in minutes, from 1 to 25',
+    })
+    .option('json', { type: 'boolean', describe: 'Print JSON' })
+    .strict()
+    .wrap(100);
+  const found = await parseOptions('rfs top', parser, generic.rest, terminal);
+  if (typeof found === 'number') return found;
+  if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
+  const { web } = new DfsAdminClient(generic, context);
+  const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as TopActivityReport;
+  terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : formatBusiest(busiest));
+  for (const address of busiest.unreachable) {
+    terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
+  }
+  return 0;
+});
 
-function formatBusiest({ users, jobs, operations, directories, throttles }: Busiest): string {
+function formatBusiest({ users, jobs, operations, directories, throttles }: TopActivityReport): string {
   const rateOf = (name: string) => throttles.find(({ user }) => user === name)?.callsPerSecond;
   const tables = [
     [

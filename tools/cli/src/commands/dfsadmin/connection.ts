@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { hdfsAuthority } from '@rfs/base/address';
 import type { Address, Config } from '@rfs/base/config';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { orThrow } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { NamenodeConnector } from '@rfs/client/data-movement';
 import { HttpClient, type NamenodeHttpContext } from '@rfs/client/http';
@@ -17,9 +17,9 @@ import {
   RpcClientIdentity,
   type RpcMethodSet,
 } from '@rfs/protocol/rpc';
-import type { CommandContext } from '../../contract/index.js';
-import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
-import { UsageError, waitingForNamenodesMessage } from '../../options/index.js';
+import type { Command, CommandContext } from '../../contract/index.js';
+import { clientConfig, type GenericOptions, takeGenericOptions } from '../../hadoop/index.js';
+import { createCommand, UsageError, waitingForNamenodesMessage } from '../../options/index.js';
 import { FsShellEnvironment } from '../fs/environment.js';
 import type { FileSystemRegistry } from '../fs/filesystems/registry.js';
 import { parsePathUri, toAbsolutePath } from '../fs/model/path.js';
@@ -153,9 +153,7 @@ export class DfsAdminClient {
       ...timing,
     });
     this.open.push(client);
-    const result = await callAsync(client, protocol, method, request);
-    if (isFailure(result)) throw new FailureError(result);
-    return result;
+    return orThrow(await callAsync(client, protocol, method, request));
   }
 
   close(): void {
@@ -176,4 +174,16 @@ export class DfsAdminClient {
     this.open.push(group);
     return group;
   }
+}
+
+/** A command with Hadoop's generic options. The client that `connect` returns is closed when the command ends. */
+export function createClusterCommand(
+  name: string,
+  run: (generic: GenericOptions, context: CommandContext, connect: () => DfsAdminClient) => Promise<number>,
+): Command {
+  return createCommand(name, async (args, context) => {
+    const generic = takeGenericOptions(args);
+    let admin: DfsAdminClient | undefined;
+    return run(generic, context, () => (admin ??= new DfsAdminClient(generic, context))).finally(() => admin?.close());
+  });
 }

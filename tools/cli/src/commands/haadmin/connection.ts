@@ -1,11 +1,11 @@
 import { formatAddress, hdfsAuthority, requireAddress } from '@rfs/base/address';
 import { type Config, clientOptions } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
-import { FailureError, isFailure } from '@rfs/base/failure';
+import { FailureError, orThrow } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
 import { raftGroupProtocol } from '@rfs/namenode/consensus/peers';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { Credentials } from '@rfs/protocol/rpc';
 import {
   callAsync,
@@ -66,9 +66,7 @@ export class RaftGroupAdminClient {
     const { members } = await this.describe();
     const named = members.find(({ member }) => member.name === id || String(member.id) === id || member.rpc === id);
     if (named !== undefined) return named.member.rpc;
-    throw new FailureError(
-      failure('IllegalArgumentException', `Unable to determine service address for namenode '${id}'`),
-    );
+    throw refusalError('IllegalArgumentException', `Unable to determine service address for namenode '${id}'`);
   }
 
   /** The group as its leader sees it, or as another member sees it while there is no leader. Throws FailureError. */
@@ -81,7 +79,7 @@ export class RaftGroupAdminClient {
         const response = await this.group(rpc, 'describe', {});
         if (response.members.length === 0) {
           const text = `The namenode at ${rpc} has not joined its Raft group yet, and no member responds. See its log`;
-          notJoined = new FailureError(failure('IOException', text));
+          notJoined = refusalError('IOException', text);
           continue;
         }
         const leader = response.members.find(({ member }) => member.id === response.leader);
@@ -143,9 +141,7 @@ export class RaftGroupAdminClient {
     request: MessageOf<Methods[Name]['request']>,
     timeoutMs: number,
   ): Promise<MessageOf<Methods[Name]['response']>> {
-    const result = await callAsync(this.clientOf(rpc, protocol), protocol, method, request, { timeoutMs });
-    if (isFailure(result)) throw new FailureError(result);
-    return result;
+    return orThrow(await callAsync(this.clientOf(rpc, protocol), protocol, method, request, { timeoutMs }));
   }
 
   private clientOf(rpc: string, protocol: { readonly name: string }): ReconnectingRpcClient {
