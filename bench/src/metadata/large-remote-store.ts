@@ -50,26 +50,17 @@ async function measure(): Promise<void> {
   const namenode = await NamenodeProcess.start(properties, SERVER_AND_LOAD_CORES, join(DIRECTORY, 'name'));
   await createBenchDirectory(namenode.rpc, USER);
   for (let step = finishedSteps().length; step < STEPS; step++) {
-    const used = (): number[] => [performance.now(), cpuMs(namenode.pid), postgres.cpuMs()];
+    const used = (): number[] => [performance.now(), cpuMs(namenode.pid)];
     const before = used();
     await makeFiles(namenode, step);
-    const [clockUs, ...cpuUs] = used().map((ms, at) => (1000 * (ms - before[at]!)) / STEP_FILES);
-    const row = [
-      (step + 1) * STEP_FILES,
-      1e6 / clockUs!,
-      ...cpuUs,
-      anonymousMemoryMb(namenode.pid),
-      postgres.storedMb(),
-    ];
+    const [clockUs, cpuUs] = used().map((ms, at) => (1000 * (ms - before[at]!)) / STEP_FILES);
+    const row = [(step + 1) * STEP_FILES, 1e6 / clockUs!, cpuUs!, anonymousMemoryMb(namenode.pid), postgres.storedMb()];
     appendFileSync(STEP_ROWS, `${row.map((each) => Math.round(each).toLocaleString('en')).join('\t')}\n`);
     process.stderr.write(`step ${step + 1} of ${STEPS}\n`);
   }
   await namenode.kill('SIGTERM');
   const tables = [
-    [
-      ['files', 'files/s', 'µs of CPU: namenode', 'PostgreSQL', "namenode's memory, MB", 'store, MB'],
-      ...finishedSteps(),
-    ],
+    [['files', 'files/s', "namenode's CPU µs", "namenode's memory, MB", 'store, MB'], ...finishedSteps()],
     await restart(namenode),
     await randomReads(namenode),
   ];

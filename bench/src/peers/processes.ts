@@ -38,9 +38,9 @@ export function peakMemoryMb(pid: number): number {
   return Number(/VmHWM:\s+(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1024;
 }
 
-/** The CPU time of the programs that a process has run and that have ended. */
-export function exitedChildrenCpuMs(pid = process.pid): number {
-  return ticksOf(pid, 13) * MS_PER_TICK;
+/** The CPU time of the child processes that have exited. */
+export function exitedChildrenCpuMs(): number {
+  return ticksOf(process.pid, 13) * MS_PER_TICK;
 }
 
 /** The sum of two neighbouring fields of a process: time in the program, and time in the kernel. */
