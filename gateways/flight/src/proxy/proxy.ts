@@ -8,6 +8,7 @@ import { destroyOnDeadPeer } from '@rfs/base/network';
 import { type CallAuthenticator, type CallerAuthSettings, callerOf } from '../authentication/index.js';
 import { invalidRequestRefusal, toGrpcStatus } from '../errors.js';
 import { ProxyHttp2Server } from './http2-server.js';
+import { MessageBoundaries } from './message-boundaries.js';
 import { beginResponse, endResponse, statusTrailers } from './response.js';
 import { type QueuedRequest, WorkerPool } from './worker-pool.js';
 import { OUT_OF_MEMORY_SIGNAL, WORKER_RSS_TRAILER, type WorkerOptions, WorkerProcess } from './worker-process.js';
@@ -124,9 +125,15 @@ class ProxiedCall implements QueuedRequest<WorkerProcess> {
     const onEnd = (): void => (trailers === undefined ? this.reportDeath(worker) : this.complete(trailers));
     stream.once('end', onEnd).once('close', () => stream.readableEnded || onEnd());
     stream.on('data', onProgress).pipe(client, { end: false });
-    // A cancelled upload must not look complete.
+    // A cancelled or truncated upload must not look complete.
+    const boundaries = new MessageBoundaries();
+    client.on('data', (chunk: Buffer) => boundaries.advance(chunk));
     client.on('data', onProgress).pipe(stream, { end: false });
-    const onSent = () => client.aborted || client.closed || stream.end();
+    const onSent = (): void => {
+      if (client.aborted || client.closed) return;
+      if (boundaries.isWithinMessage) this.fail(GrpcStatus.INVALID_ARGUMENT, 'The request ends within a message');
+      else stream.end();
+    };
     // A call without messages may have ended while it waited.
     if (client.readableEnded) onSent();
     else client.once('end', onSent);

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MessageBoundaries } from './message-boundaries.js';
+
+test('a stream is complete only at the end of a message, however it is split', () => {
+  const stream = Uint8Array.of(0, 0, 0, 0, 2, 7, 7, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 7);
+  for (let end = 0; end <= stream.length; end++) {
+    for (let split = 0; split <= end; split++) {
+      const boundaries = new MessageBoundaries();
+      boundaries.advance(stream.subarray(0, split));
+      boundaries.advance(stream.subarray(split, end));
+      assert.equal(boundaries.isWithinMessage, ![0, 7, 12, 18].includes(end), `${end} bytes, split at ${split}`);
+    }
+  }
+});

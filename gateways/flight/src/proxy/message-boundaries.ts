@@ -1,0 +1,27 @@
+/** Before each gRPC message are a byte that says whether it is compressed, and its length in 4 bytes. */
+const PREFIX_BYTES = 5;
+
+/**
+ * Follows the boundaries of the gRPC messages in a stream, without keeping them. `@grpc/grpc-js` ignores an incomplete last
+ * message, so a worker would publish an upload that lacks it.
+ */
+export class MessageBoundaries {
+  private readonly prefix = Buffer.alloc(PREFIX_BYTES);
+  private prefixBytes = 0;
+  private missingBodyBytes = 0;
+
+  get isWithinMessage(): boolean {
+    return this.prefixBytes > 0 || this.missingBodyBytes > 0;
+  }
+
+  /** Takes the next bytes of the stream. */
+  advance(chunk: Uint8Array): void {
+    let at = this.missingBodyBytes;
+    while (at < chunk.length) {
+      this.prefix[this.prefixBytes] = chunk[at++]!;
+      this.prefixBytes = (this.prefixBytes + 1) % PREFIX_BYTES;
+      if (this.prefixBytes === 0) at += this.prefix.readUInt32BE(1);
+    }
+    this.missingBodyBytes = at - chunk.length;
+  }
+}
