@@ -39,7 +39,6 @@ export function clientSettings(config: Config) {
     dataTransferQops: (config.get(o.dataTransferProtection) ?? []).map((level) => QOP_OF_PROTECTION[level]),
     requiresEncryption: config.get(o.encryptDataTransfer),
     socketTimeoutMs: config.get(o.socketTimeoutMs),
-    maximumPacketBytes: config.get(o.dataPacketMaximumBytes),
 
     checksumCombineMode: config.get(o.checksumCombineMode),
     readPrefetchBytes: config.get(o.readPrefetchBytes) ?? PREFETCHED_BLOCKS * config.get(o.blockSizeBytes),

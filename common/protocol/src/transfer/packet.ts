@@ -4,7 +4,7 @@ import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
 export const PACKET_LENGTHS_BYTES = 6;
 /** The maximum number of bytes that {@link writePacketHead} writes. */
 export const MAX_PACKET_HEAD_BYTES = PACKET_LENGTHS_BYTES + 27;
-/** Longer packets are refused (dfs.data.transfer.max.packet.size). */
+/** Longer packets are refused (the default of dfs.data.transfer.max.packet.size). */
 export const MAX_PACKET_BYTES = 16 * 1024 * 1024;
 /**
  * The sequence number of a heartbeat packet, which only shows that its sender is alive (DFSPacket.HEART_BEAT_SEQNO).

@@ -236,6 +236,7 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
     'A datanode reports its cache with the first heartbeat after each change, and cache directives are rescanned in time slices.',
     'dfs.cachereport.intervalMsec dfs.namenode.path.based.cache.* dfs.namenode.crm.* dfs.datanode.fsdatasetcache.*',
   ),
+  group('missing', 'The limit for a packet is always 16 MiB.', 'dfs.data.transfer.max.packet.size'),
   group('needless', 'A directory is formatted only when it is empty.', 'dfs.reformat.disabled'),
   group(
     'needless',

@@ -199,12 +199,6 @@ export const commonOptions = {
     default: '4096',
     help: 'Maximum number of outstanding calls per connection. At this limit, the server stops reading from the connection.',
   }),
-  dataPacketMaximumBytes: defineOption({
-    key: 'dfs.data.transfer.max.packet.size',
-    type: integerSetting(65_536, 128 * 1024 * 1024),
-    default: '16777216',
-    help: 'Maximum packet size of the data transfer protocol.',
-  }),
   useDatanodeHostname: defineOption({
     key: 'dfs.client.use.datanode.hostname',
     type: booleanSetting(),
