@@ -64,7 +64,7 @@ export const SIM_SERVICE_CONFIG: ServiceConfig = {
   snapshots: {
     perDirectory: 100,
     inAll: 100,
-    maxKeptXAttrBytes: 0,
+    maxKeptXAttrBytes: 2 ** 30,
     diffPageEntries: 3,
     ownTrash: false,
     captureOpenFiles: false,

@@ -101,7 +101,11 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       defer,
       config: {
         ...SIM_SERVICE_CONFIG,
-        snapshots: { ...SIM_SERVICE_CONFIG.snapshots, captureOpenFiles: world.capturesOpenFiles },
+        snapshots: {
+          ...SIM_SERVICE_CONFIG.snapshots,
+          captureOpenFiles: world.capturesOpenFiles,
+          ...(world.forbidsKeptXAttrs && { maxKeptXAttrBytes: 0 }),
+        },
       },
       limits: { ...machine.limits, ...world.operator.settings, deleteRetentionMs: retentionMsOf(world) },
       hostName: this.name,

@@ -13,8 +13,8 @@ export class ModelSnapshots {
   /** The snapshottable directories with their snapshots, the oldest first. */
   private readonly roots = new Map<ModelInode, ModelSnapshot[]>();
   private readonly deleted: ModelSnapshot[] = [];
-  /** All snapshots that were ever taken, the oldest first, with the inodes whose old extended attributes they certainly keep. */
-  private readonly keptXAttrs = new Map<ModelSnapshot, Set<number>>();
+  /** All snapshots that were ever taken, the oldest first, and whether they certainly keep old extended attributes. */
+  private readonly keepsXAttrs = new Map<ModelSnapshot, boolean>();
   private readonly retainedRoot: ModelInode;
 
   constructor(retainedRoot: ModelInode) {
@@ -22,7 +22,13 @@ export class ModelSnapshots {
   }
 
   /** Carries out a command about snapshots. Returns the outcome; undefined for other commands. */
-  change(root: ModelInode, caller: ModelCaller, kind: CommandKind, message: unknown, told: string): string | undefined {
+  change(
+    root: ModelInode,
+    caller: ModelCaller,
+    kind: CommandKind,
+    message: unknown,
+    actual: string,
+  ): string | undefined {
     switch (kind) {
       case CommandKind.ALLOW_SNAPSHOT:
         return this.allow(root, caller, message as CommandMessage<typeof kind>);
@@ -30,10 +36,10 @@ export class ModelSnapshots {
         const { path, name, captureOpenFiles, maxKeptXAttrBytes } = message as CommandMessage<typeof kind>;
         const top = this.ownTop(root, caller, path);
         if (top === undefined || this.find(top, name) !== undefined) return REFUSED_OUTCOME;
-        if (!caller.superuser && this.exceedsXAttrLimit(top, maxKeptXAttrBytes, told)) return REFUSED_OUTCOME;
+        if (!caller.superuser && maxKeptXAttrBytes === 0 && this.hasKeptXAttrs(top, actual)) return REFUSED_OUTCOME;
         const snapshot = snapshotOf(top, name, captureOpenFiles === true);
         this.roots.get(top)!.push(snapshot);
-        this.keptXAttrs.set(snapshot, new Set());
+        this.keepsXAttrs.set(snapshot, false);
         return 'true';
       }
       case CommandKind.RENAME_SNAPSHOT: {
@@ -65,19 +71,16 @@ export class ModelSnapshots {
 
   /** The extended attributes of the node were replaced. The newest snapshot that has the node keeps the old ones. */
   keepXAttrsOf({ id }: ModelInode): void {
-    const [, kept] = [...this.keptXAttrs].findLast(([{ top, inodes }]) => top.id === id || inodes.has(id)) ?? [];
-    kept?.add(id);
+    const newest = [...this.keepsXAttrs.keys()].findLast(({ top, inodes }) => top.id === id || inodes.has(id));
+    if (newest !== undefined) this.keepsXAttrs.set(newest, true);
   }
 
   /**
-   * The model knows only a lower bound, one byte per inode, because the purge determines when the attributes of deleted
-   * inodes and snapshots begin to count. Below it, both outcomes are right if the directory has snapshots.
+   * The purge determines when the attributes of deleted inodes and snapshots begin to count. So unless a snapshot certainly
+   * keeps some, both outcomes are right for a directory with snapshots.
    */
-  private exceedsXAttrLimit(top: ModelInode, maxBytes: number | undefined, told: string): boolean {
-    const snapshots = this.roots.get(top)!;
-    if (maxBytes === undefined || snapshots.length === 0) return false;
-    const leastBytes = snapshots.reduce((sum, each) => sum + this.keptXAttrs.get(each)!.size, 0);
-    return leastBytes > maxBytes || told === REFUSED_OUTCOME;
+  private hasKeptXAttrs(top: ModelInode, actual: string): boolean {
+    return this.roots.get(top)!.some((each) => this.keepsXAttrs.get(each) || actual === REFUSED_OUTCOME);
   }
 
   /** The content of a snapshot. */

@@ -238,7 +238,7 @@ export class ModelFileSystem {
       case CommandKind.SET_REPLICATION:
         return this.setReplication(caller, message as Message<typeof kind>);
       default: {
-        const outcome = this.snapshots.change(root, caller, kind, message, told);
+        const outcome = this.snapshots.change(root, caller, kind, message, actual);
         if (kind === CommandKind.DELETE_SNAPSHOT) this.blocks.forgetKept();
         if (outcome !== undefined) return outcome;
         const response = this.changeBlocks(kind, caller, message);

@@ -83,6 +83,7 @@ export class SimCluster implements SimWorld {
   readonly losesDisks: boolean;
   readonly files = new RecentFiles();
   readonly capturesOpenFiles: boolean;
+  readonly forbidsKeptXAttrs: boolean;
   readonly kms: SimKms | undefined;
   readonly remote: SimRemoteStore | undefined;
   readonly hasPolicies: boolean;
@@ -129,6 +130,7 @@ export class SimCluster implements SimWorld {
     const snapshots = options.snapshots ?? (datanodes === 0 || this.random.fork('snapshots').below(2) === 0);
     const unsatisfiable = options.unsatisfiable ?? this.random.fork('unsatisfiable').below(4) === 0;
     this.capturesOpenFiles = this.random.fork('open files').below(4) === 0;
+    this.forbidsKeptXAttrs = this.random.fork('kept xattrs').below(4) === 0;
     const zones = options.zones ?? this.random.fork('zones').below(3) === 0;
     this.kms = zones ? new SimKms(this.random.fork('kms')) : undefined;
     this.hasPolicies = options.policies === true;

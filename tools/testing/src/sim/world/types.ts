@@ -81,6 +81,8 @@ export interface SimWorld {
   readonly files: RecentFiles;
   /** Limits for what clients do. */
   readonly capturesOpenFiles: boolean;
+  /** True if rfs.namenode.snapshot.xattrs.max-bytes is 0. Otherwise no run reaches that limit. */
+  readonly forbidsKeptXAttrs: boolean;
   /** Blocks are placed by consistent hashing. */
   readonly ring: boolean;
   /** The operator changes access policies. */
