@@ -54,7 +54,7 @@ export class BlockReader implements DataSocketEvents {
   private taken = 0;
   private waitingBytes = 0;
   private paused = false;
-  private state: 'asked' | 'streaming' | 'done' | 'failed' = 'asked';
+  private state: 'requested' | 'streaming' | 'done' | 'failed' = 'requested';
   private problem: ReplicaReadError | undefined;
   private wake: (() => void) | undefined;
   private checksumType: ChecksumTypeProto = ChecksumTypeProto.CHECKSUM_NULL;
@@ -86,7 +86,7 @@ export class BlockReader implements DataSocketEvents {
       socket.send([reader.request()]);
       if (signal?.aborted) reader.close();
       signal?.addEventListener('abort', () => reader.close());
-      await reader.settled(() => reader.state !== 'asked');
+      await reader.settled(() => reader.state !== 'requested');
       // The datanode may have closed an idle connection at any moment. That does not mean that the replica has a
       // problem.
       if (reused && reader.problem?.kind === 'lost' && !signal?.aborted) continue;
@@ -141,7 +141,7 @@ export class BlockReader implements DataSocketEvents {
   bytes(chunk: Buffer, lent: boolean): boolean {
     try {
       this.transfer.push(chunk, lent);
-      if (this.state === 'asked') this.answered();
+      if (this.state === 'requested') this.readResponse();
       while (this.state === 'streaming' && this.packet());
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
@@ -174,7 +174,7 @@ export class BlockReader implements DataSocketEvents {
     return writer.written();
   }
 
-  private answered(): void {
+  private readResponse(): void {
     const response = this.transfer.nextMessage(BlockOpResponseProto);
     if (response === null) return;
     if (response.status !== Status.SUCCESS) {

@@ -7,9 +7,9 @@ const PROGRAM = `
   import { closeSync, openSync } from 'node:fs';
   import { connect } from 'node:net';
   import { FlightListener } from ${JSON.stringify(new URL('./listener.js', import.meta.url).href)};
-  let told = () => undefined;
-  const error = new Promise((resolve) => { told = resolve; });
-  const log = { error: told, warn: told };
+  let report = () => undefined;
+  const error = new Promise((resolve) => { report = resolve; });
+  const log = { error: report, warn: report };
   const listener = await FlightListener.open({ host: '127.0.0.1', port: 0 }, { withPrefix: () => [] }, log);
   const client = connect(listener.address.port, '127.0.0.1');
   client.on('error', () => undefined);

@@ -41,9 +41,9 @@ public final class Observers {
   }
 
   private static void read(FileSystem fs) throws Exception {
-    BufferedReader told = new BufferedReader(new InputStreamReader(System.in));
+    BufferedReader stdin = new BufferedReader(new InputStreamReader(System.in));
     int seen = 0;
-    for (String line = told.readLine(); line != null; line = told.readLine()) {
+    for (String line = stdin.readLine(); line != null; line = stdin.readLine()) {
       int written = Integer.parseInt(line);
       fs.msync();
       if (fs.getFileStatus(new Path(DIRECTORY, line)).getLen() != 4) throw new AssertionError(line + " not seen after msync");

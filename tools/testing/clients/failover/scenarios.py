@@ -86,10 +86,10 @@ def hang(cluster, load, single, count):
             marker.move()
             with ThreadPoolExecutor(len(readers)) as pool:
                 # The reads wait in the connections of the leader that hangs. It answers them first when it continues.
-                asked = [pool.submit(reader.watch, marker, 2) for reader in readers]
+                watches = [pool.submit(reader.watch, marker, 2) for reader in readers]
                 time.sleep(0.3)
                 os.kill(pid, signal.SIGCONT)
-                reads += sum(each.result() for each in asked)
+                reads += sum(each.result() for each in watches)
         finally:
             os.kill(pid, signal.SIGCONT)
         load.going()

@@ -161,8 +161,8 @@ while True:
     writer.wait()
     wait_until("nothing is left of it when it is killed", lambda: (names("/new"), open_files()) == (["t.arrow", "t.parquet"], 0))
 large = pa.table({"id": pa.nulls(40_000_000, pa.int64())})
-told = refused("a record batch of 300 MB", pa.ArrowInvalid, lambda: write("/new/large.arrow", large, root, len(large)))
-ok("its writer learns the limit", str(256 << 20) in told)
+refusal_text = refused("a record batch of 300 MB", pa.ArrowInvalid, lambda: write("/new/large.arrow", large, root, len(large)))
+ok("its writer learns the limit", str(256 << 20) in refusal_text)
 wait_until("nothing is left of it", lambda: names("/new") == ["t.arrow", "t.parquet"])
 client = flight.connect(servers[1])
 refused("a user without the permission cannot write", flight.FlightUnauthorizedError,

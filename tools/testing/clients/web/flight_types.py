@@ -158,9 +158,9 @@ places = [5, *chance.sample(range(4, len(good)), 11)]
 for at in places:
     put(f"/damaged/{at}.parquet", good[:at] + bytes([good[at] ^ 0xff]) + good[at + 1:])
 with ThreadPoolExecutor(2) as pool:
-    told = list(pool.map(lambda at: refusal(f"/damaged/{at}.parquet", user="eve"), places))
-ok("a damaged page is refused, with the name of its file", "/damaged/5.parquet: The Parquet file is damaged" in told[0])
-ok("other damage is refused in the same way, if it shows", [each for each in told if each != "not refused" and "/damaged/" not in each], [])
+    refusal_texts = list(pool.map(lambda at: refusal(f"/damaged/{at}.parquet", user="eve"), places))
+ok("a damaged page is refused, with the name of its file", "/damaged/5.parquet: The Parquet file is damaged" in refusal_texts[0])
+ok("other damage is refused in the same way, if it shows", [each for each in refusal_texts if each != "not refused" and "/damaged/" not in each], [])
 ok("a mistyped column is refused", 'no column "prize"' in refusal("/large.parquet", user="eve", columns=["prize"]))
 ok("the slow reader has noticed nothing", pa.concat_tables([pa.Table.from_batches([first]), slow.read_all()]).equals(large))
 

@@ -27,7 +27,7 @@ def ask(method, name, path, **parameters):
 
 
 operations = {operation["name"]: operation for operation in document["x-operations"]}
-asked = {
+queries = {
     "MKDIRS": ["/d/below"], "CREATE": ["/d/f", "/d/g", "/d/h"], "APPEND": ["/d/f"], "SETPERMISSION": ["/d/f"], "SETOWNER": ["/d/f"],
     "SETREPLICATION": ["/d/f"], "SETTIMES": ["/d/f"], "OPEN": ["/d/f"], "GETFILESTATUS": ["/", "/d", "/d/f"],
     "LISTSTATUS": ["/", "/d", "/d/f"], "LISTSTATUS_BATCH": ["/d"], "GETCONTENTSUMMARY": ["/d", "/d/f"],
@@ -66,9 +66,9 @@ needed = {
 }
 # Operations of features that are switched off, or that have nothing to undo. Their refusal must be described too.
 refused = {"UNSETECPOLICY", "CREATESYMLINK", "GETLINKTARGET", "RENEWDELEGATIONTOKEN", "CANCELDELEGATIONTOKEN"}
-if set(asked) != set(operations):
-    sys.exit(f"WRONG operations: {set(asked) ^ set(operations)}")
-for name, paths in asked.items():
+if set(queries) != set(operations):
+    sys.exit(f"WRONG operations: {set(queries) ^ set(operations)}")
+for name, paths in queries.items():
     operation = operations[name]
     described = document["paths"]["/webhdfs/v1/{path}"][operation["method"].lower()]["responses"]
     for path in paths:

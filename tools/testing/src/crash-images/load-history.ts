@@ -20,7 +20,7 @@ export class LoadHistory implements LoadChangeListener {
     this.recordedBytes = recordedBytes;
   }
 
-  asked(after: ExpectedPathExistence): void {
+  requested(after: ExpectedPathExistence): void {
     const requestedAt = this.recordedBytes();
     for (const [path, exists] of after) {
       const before = this.paths.get(path);

@@ -8,7 +8,7 @@ export type ExpectedPathExistence = readonly (readonly [path: string, exists: bo
 
 /** Is told of each change before it is requested, and when it is acknowledged. */
 export interface LoadChangeListener {
-  asked(after: ExpectedPathExistence): void;
+  requested(after: ExpectedPathExistence): void;
   acknowledged(after: ExpectedPathExistence): void;
 }
 
@@ -86,7 +86,7 @@ export class AcknowledgedLoad {
 
   private async step(after: ExpectedPathExistence, change: () => Promise<'done' | 'unknown'>): Promise<boolean> {
     for (const [path] of after) this.expected.delete(path);
-    this.watch?.asked(after);
+    this.watch?.requested(after);
     if ((await change()) === 'unknown') return false;
     this.watch?.acknowledged(after);
     for (const [path, exists] of after) this.expected.set(path, exists);

@@ -54,7 +54,7 @@ export function AppShell({ children }: { readonly children: ComponentChildren })
           </a>
         ))}
         <div class="side-end">
-          <span class="asked" title="The namenode that serves this page">
+          <span class="served-by" title="The namenode that serves this page">
             {new URL(namenodeOrigin.value).host}
           </span>
           <UserButton />

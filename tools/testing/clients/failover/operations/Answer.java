@@ -38,15 +38,15 @@ final class Answer {
       return bytes.length + " " + HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(bytes));
     }
     if (answer instanceof Map<?, ?> map) {
-      Map<String, String> told = new TreeMap<>();
-      for (Map.Entry<?, ?> each : map.entrySet()) told.put(each.getKey().toString(), text(each.getValue()));
-      return told.toString();
+      Map<String, String> described = new TreeMap<>();
+      for (Map.Entry<?, ?> each : map.entrySet()) described.put(each.getKey().toString(), text(each.getValue()));
+      return described.toString();
     }
     if (answer instanceof FileStatus[] all) return text(List.of(all));
     if (answer instanceof Collection<?> all) {
-      List<String> told = new ArrayList<>();
-      for (Object each : all) told.add(text(each));
-      return told.toString();
+      List<String> described = new ArrayList<>();
+      for (Object each : all) described.add(text(each));
+      return described.toString();
     }
     if (answer instanceof FileChecksum sum) return sum.getAlgorithmName() + " " + text(sum.getBytes());
     if (answer instanceof FileStatus status) return status(status);

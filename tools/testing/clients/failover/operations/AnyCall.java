@@ -272,9 +272,9 @@ record AnyCall(String user, String text, Work work) {
       case 2 -> fs.renameSnapshot(root, name, "s1");
       case 3 -> {
         SnapshotStatus[] found = rpc != null ? rpc.getSnapshotListing(root) : web.getSnapshotListing(root);
-        List<String> told = new ArrayList<>();
-        for (SnapshotStatus each : found) told.add(each.getFullPath() + (each.isDeleted() ? " deleted" : ""));
-        return told;
+        List<String> described = new ArrayList<>();
+        for (SnapshotStatus each : found) described.add(each.getFullPath() + (each.isDeleted() ? " deleted" : ""));
+        return described;
       }
       default -> {
         return fs.createSnapshot(root, name);
