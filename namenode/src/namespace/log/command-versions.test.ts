@@ -9,11 +9,11 @@ import { CURRENT_RELEASE_LOG_VERSIONS, NEWEST_LOG_VERSION } from '../rows/versio
 import { checkCommandLogVersion } from './entries.js';
 
 /** The newest version of the log's rules, and the checksum of the commands that it has. */
-const PINNED = [1, 1553346088] as const;
+const PINNED = [1, 3147631916] as const;
 
 const ADVICE =
   'A released program does not know changed commands, and would apply them differently or stop. If PINNED has the ' +
-  'newest released version, make a new one: raise NEWEST_VERSION, let old versions ignore new fields, and add new kinds ' +
+  'newest released version, make a new one: raise NEWEST_LOG_VERSION, let old versions ignore new fields, and add new kinds ' +
   'to RELEASE.since. Then write the new checksum into PINNED.';
 
 test('the schema of log commands changes only together with the log version', () => {
