@@ -71,3 +71,17 @@ test('a flush that may not fit is not attempted until there is space', async (t)
   while (store.isDiskFull) await setImmediate();
   assert.ok(store.space.usedBytes > 0);
 });
+
+test('the first flush begins early only if the disk is nearly full', async (t) => {
+  for (const [availableBytes, earlyFlushes] of [
+    [2 ** 30, 0],
+    [4 << 20, 1],
+  ] as const) {
+    const measureDisk = t.mock.fn(async () => ({ totalBytes: 2 ** 30, availableBytes }));
+    const { store } = openStore(t, measureDisk);
+    await setImmediate();
+    measureDisk.mock.resetCalls();
+    store.write((writer) => writer.put(Buffer.from('a'), Buffer.alloc(600_000)));
+    assert.equal(measureDisk.mock.callCount(), earlyFlushes);
+  }
+});

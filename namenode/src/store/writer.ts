@@ -25,6 +25,11 @@ function transactionBytes({ pageBytes, usedBytes }: LmdbSpace, rowCount: number,
   return Math.min(usedBytes, rowCount * pageBytes) + 2 * rowBytes;
 }
 
+/** The bytes that a transaction may write. Readers and the previous transaction still use some of the free pages. */
+function roomBytesOf({ reusableBytes }: LmdbSpace, { availableBytes }: DiskSpace): number {
+  return availableBytes - MIN_FREE_BYTES + reusableBytes / 2;
+}
+
 /**
  * Writes rows into a database in the background, so that the event loop waits neither for the transaction nor for the
  * disk. lmdb's own writer does the work. The rows already have the form of its instructions.
@@ -35,14 +40,21 @@ export class LmdbBackgroundWriter {
   private rows: WriteBufferRowSet | null = null;
   private closed: (() => void) | null = null;
   private readonly measureDisk: (() => Promise<DiskSpace>) | undefined;
-  /** The sizes before the last write, and the room that it had. Until that is measured, no room is assumed. */
+  /** The sizes and the room before the last write, or at the start. Until that is measured, no room is assumed. */
   private last: { readonly space: LmdbSpace; readonly roomBytes: number } | undefined;
 
   /** @param measureDisk without it, each write is attempted */
   constructor(database: LmdbNativeDatabase, measureDisk?: () => Promise<DiskSpace>) {
     this.database = database;
     this.measureDisk = measureDisk;
-    this.last = measureDisk && { space: lmdbSpaceOf(database), roomBytes: 0 };
+    if (measureDisk === undefined) return;
+    const initial = { space: lmdbSpaceOf(database), roomBytes: 0 };
+    this.last = initial;
+    measureDisk().then(
+      (disk) => (initial.roomBytes = roomBytesOf(initial.space, disk)),
+      // Then no room is assumed, and the first write shows whether the disk works.
+      () => undefined,
+    );
   }
 
   /** True if these rows should be written now, because many more might not fit into one transaction. */
@@ -80,10 +92,9 @@ export class LmdbBackgroundWriter {
       );
   }
 
-  private fits(rows: WriteBufferRowSet, { availableBytes }: DiskSpace): boolean {
+  private fits(rows: WriteBufferRowSet, disk: DiskSpace): boolean {
     const space = lmdbSpaceOf(this.database);
-    // Readers and the previous transaction still use some of the free pages.
-    const roomBytes = availableBytes - MIN_FREE_BYTES + space.reusableBytes / 2;
+    const roomBytes = roomBytesOf(space, disk);
     this.last = { space, roomBytes };
     return transactionBytes(space, rows.size, rows.usedBytes) <= roomBytes;
   }
