@@ -57,7 +57,8 @@ export function readHeadlines(outputs: readonly Output[]): SpeedupGroup[] {
       const output = repeated.find((each) => each.command.startsWith(command) && each.text.includes(`| ${row}`));
       const speedup = readSpeedup(output?.text ?? '', row);
       if (!(speedup > 0)) throw new Error(`no speedup was found for "${row}". Run: npm run bench -- ${command}`);
-      return { text, speedup };
+      // The page has rounded already: its 1.05 may be 1.046, which must not become 1.1.
+      return { text, speedup: speedup - 0.001 };
     }),
   }));
 }
