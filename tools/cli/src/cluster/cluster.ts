@@ -167,24 +167,33 @@ export class LocalCluster {
     env: LocalClusterEnv,
   ): Promise<LocalCluster> {
     const lock = await lockDirectory(join(options.directory, LOCK_FILE));
-    const ports = await choosePorts(options, fixed, env.random);
-    const plan = planLocalCluster(
-      options,
-      ports,
-      (ids) => !ids.some((id) => existsSync(join(options.directory, id, 'name', 'journal'))),
-    );
-    mkdirSync(join(options.directory, 'logs'), { recursive: true });
-    writeDurableFile(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
-    if (!existsSync(plan.secretFile)) writePrivateFile(plan.secretFile, `${ClusterSecret.make()}\n`);
-    if (options.secure) {
-      const hosts = ports.datanodes.map((_ports, index) => localDatanodeHost(index, options.ownHosts));
-      await makeCertificates(options.directory, [...new Set(['localhost', LOCAL_NAMENODE_HOST, ...hosts])], env.clock);
+    try {
+      const ports = await choosePorts(options, fixed, env.random);
+      const plan = planLocalCluster(
+        options,
+        ports,
+        (ids) => !ids.some((id) => existsSync(join(options.directory, id, 'name', 'journal'))),
+      );
+      mkdirSync(join(options.directory, 'logs'), { recursive: true });
+      writeDurableFile(join(options.directory, PORTS_FILE), `${JSON.stringify(ports)}\n`);
+      if (!existsSync(plan.secretFile)) writePrivateFile(plan.secretFile, `${ClusterSecret.make()}\n`);
+      if (options.secure) {
+        const hosts = ports.datanodes.map((_ports, index) => localDatanodeHost(index, options.ownHosts));
+        await makeCertificates(
+          options.directory,
+          [...new Set(['localhost', LOCAL_NAMENODE_HOST, ...hosts])],
+          env.clock,
+        );
+      }
+      writeConfigDirectory(plan.clientConfDirectory, withoutDaemonSecrets(plan.clientProperties));
+      for (const daemon of [...plan.groups.flat(), ...plan.spares, ...plan.datanodes, plan.kms, plan.s3]) {
+        if (daemon !== undefined) writeConfigDirectory(daemon.confDirectory, daemon.properties);
+      }
+      return new LocalCluster(plan, options.directory, lock, env, restarts);
+    } catch (error) {
+      await lock.release();
+      throw error;
     }
-    writeConfigDirectory(plan.clientConfDirectory, withoutDaemonSecrets(plan.clientProperties));
-    for (const daemon of [...plan.groups.flat(), ...plan.spares, ...plan.datanodes, plan.kms, plan.s3]) {
-      if (daemon !== undefined) writeConfigDirectory(daemon.confDirectory, daemon.properties);
-    }
-    return new LocalCluster(plan, options.directory, lock, env, restarts);
   }
 
   /**
