@@ -12,7 +12,6 @@ const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ],
     ['A datanode freezes: hflush, if it is first', 'failures/', "... `hflush`, if it is the pipeline's first"],
     ['A datanode freezes: lease recovery', 'failures/', '... lease recovery'],
-    ['A datanode freezes: a short Spark job', 'failures/', '... during which'],
     ['One of three datanodes restarts: the longest hflush', 'failures/', 'one of three datanodes restarts: longest'],
     ['One of four hard disks becomes slow: writes', 'disks/', 'writes with one'],
     ['A datanode with hard disks is lost: reads during the repair', 'fleet/', '... readers during'],
