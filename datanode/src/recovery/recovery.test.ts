@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { FailureError } from '@rfs/base/failure';
 import type { GenerationStamp } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import { blockGroupId, internalBlockId } from '@rfs/protocol/erasure-coding';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type {
   BlockProto,
   CommitBlockSynchronizationRequestProto,
@@ -210,7 +209,7 @@ test('after a recovery that was interrupted at its end, the next one loses neith
 
 test('nothing is committed when no replica could be updated', async () => {
   const refusing = (at: 'init' | 'update'): RecoveryPeer => {
-    const refuse = () => Promise.reject(new FailureError(failure('IOException', `no ${at}`)));
+    const refuse = () => Promise.reject(refusalError('IOException', `no ${at}`));
     const info: ReplicaRecoveryInfo = { ...makeTestBlock(1), originalState: 'RBW', lengthBytes: 5 };
     return { init: at === 'init' ? refuse : async () => info, update: refuse, close: () => undefined };
   };

@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
-import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
+import { type ExceptionCode, refusalError } from '@rfs/protocol/exceptions';
 import { HttpAuthenticator } from '@rfs/protocol/http';
 import fastify, { type FastifyInstance } from 'fastify';
 import { datanodeWebHdfsPlugin } from '../datanode/index.js';
@@ -65,7 +64,7 @@ function writer() {
 function refuseAsRecorded(): void {
   const refusal = parseRecordedRefusal(current!);
   if (refusal === undefined || refusal.exception === 'EOFException') return;
-  throw new FailureError(failure(refusal.exception as ExceptionCode, refusal.message ?? ''));
+  throw refusalError(refusal.exception as ExceptionCode, refusal.message ?? '');
 }
 
 const silent = { error: (text: string, facts: unknown) => assert.fail(`${text} ${JSON.stringify(facts)}`) } as never;

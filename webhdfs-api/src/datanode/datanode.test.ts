@@ -3,8 +3,7 @@ import { once } from 'node:events';
 import { request as httpRequest, type IncomingMessage } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { after, test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import fastify, { type FastifyInstance } from 'fastify';
 import { sendRawRequest } from '../apache-replay/responses.fixture.js';
 import type { DfsDataClient } from '../operations/index.js';
@@ -204,7 +203,7 @@ test('an error while reading a file ends the connection', async () => {
       lengthBytes: 10,
       async *stream() {
         yield Buffer.from('abc');
-        throw new FailureError(failure('BlockMissingException', 'gone'));
+        throw refusalError('BlockMissingException', 'gone');
       },
     }),
   });
@@ -306,7 +305,7 @@ test('a client that sent Expect is told to continue after the file was created',
 test('a client that sent Expect is refused without its body when the file cannot be created', async () => {
   const { port } = await startEndpoint({
     create: async () => {
-      throw new FailureError(failure('FileAlreadyExistsException', '/f for client 127.0.0.1 already exists'));
+      throw refusalError('FileAlreadyExistsException', '/f for client 127.0.0.1 already exists');
     },
   });
   const text = await raw(port, UPLOAD, () => undefined);
@@ -352,7 +351,7 @@ test('an error during writing is reported at the end', async () => {
   const { port } = await startEndpoint({
     create: async () => ({
       write: async () => {
-        throw new FailureError(failure('DSQuotaExceededException', 'full'));
+        throw refusalError('DSQuotaExceededException', 'full');
       },
       close: async () => assert.fail('a file whose writing failed must not be closed'),
       abort: () => undefined,

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
 import { VirtualClock } from '@rfs/base/system';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { PolledTokenRevocations } from './token-revocations.js';
 
 test('a daemon learns of a revocation within seconds, and keeps it while the namenodes are away', async () => {
@@ -11,7 +10,7 @@ test('a daemon learns of a revocation within seconds, and keeps it while the nam
   const warnings: string[] = [];
   let isAway = false;
   const list = async (sinceMs: number) => {
-    if (isAway) throw new FailureError(failure('ConnectException', 'nobody is there'));
+    if (isAway) throw refusalError('ConnectException', 'nobody is there');
     return known.filter(({ revokedAtMs }) => revokedAtMs >= sinceMs);
   };
   const revocations = new PolledTokenRevocations(list, clock, { warn: (text) => warnings.push(text) });

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
 import { VirtualClock } from '@rfs/base/system';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { NamenodeCalls } from '../namenodes/index.js';
 import { DfsVersionedEntries } from './versioned-entries.js';
 
@@ -11,7 +10,7 @@ test("with Apache's namenode, an rfs-only call fails only for existing paths, an
   const call = async (method: string, { src }: { src: string }) => {
     if (!method.startsWith('rfs')) return src === '/exists' ? { fs: {}, dirList: {} } : {};
     refusals++;
-    throw new FailureError(failure('RpcNoSuchMethodException', 'Unknown method'));
+    throw refusalError('RpcNoSuchMethodException', 'Unknown method');
   };
   const apache = { call } as unknown as NamenodeCalls;
   const clock = new VirtualClock();

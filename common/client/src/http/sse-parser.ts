@@ -1,6 +1,5 @@
-import { FailureError } from '@rfs/base/failure';
 import { nativePackageRequire } from '@rfs/base/system';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { EventSourceMessage, EventSourceParser } from 'eventsource-parser';
 
 /** All events of one change, as lines of JSON. */
@@ -31,7 +30,7 @@ export class ServerSentEventParser {
       onEvent: (message) => this.add(message),
       onError: ({ type, message }) => {
         // The other errors are about fields that the standard requires a reader to ignore.
-        if (type === 'max-buffer-size-exceeded') throw new FailureError(failure('IOException', message));
+        if (type === 'max-buffer-size-exceeded') throw refusalError('IOException', message);
       },
     });
   }

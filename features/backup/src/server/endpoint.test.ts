@@ -2,9 +2,8 @@ import assert from 'node:assert/strict';
 import { Readable } from 'node:stream';
 import type { TestContext } from 'node:test';
 import { test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
 import { openTestApiServer } from '@rfs/namenode/endpoints/api/api.fixture';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { addBackupRoute } from './endpoint.js';
 import { backupNamenodeFeature } from './namenode.js';
 
@@ -28,9 +27,7 @@ test('only a superuser gets a backup', async (t) => {
 });
 
 test('a backup that is refused answers with the reason', async (t) => {
-  const { request } = await open(t, () =>
-    Promise.reject(new FailureError(failure('RetriableException', 'too many backups'))),
-  );
+  const { request } = await open(t, () => Promise.reject(refusalError('RetriableException', 'too many backups')));
   const { status, text } = await request('/api/v1/backup?user.name=root');
   assert.deepEqual([status, JSON.parse(text).RemoteException.message], [503, 'too many backups']);
 });

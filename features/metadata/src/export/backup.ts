@@ -1,7 +1,7 @@
-import { FailureError, orThrow } from '@rfs/base/failure';
+import { orThrow } from '@rfs/base/failure';
 import { HOT_STORAGE_POLICY } from '@rfs/namenode/namespace';
 import { UnpackedBackup } from '@rfs/namenode/node';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { TABLES_NEEDING_LOCATIONS } from './exports.js';
 import type { ExportRequest } from './job.js';
 import { exportFromStores } from './stores.js';
@@ -22,7 +22,7 @@ function exportTable(
   const request = { ...wanted, ...READER } as ExportRequest;
   if (TABLES_NEEDING_LOCATIONS.has(request.table)) {
     const text = `The table ${wanted.table} needs block reports, which a backup does not contain. Use files or directories`;
-    throw new FailureError(failure('IllegalArgumentException', text));
+    throw refusalError('IllegalArgumentException', text);
   }
   const { nameservices, timeMs, clusterId } = backup;
   const index = nameservices.map((state) => state.index).join('.');

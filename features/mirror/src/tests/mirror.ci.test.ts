@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
 import { reservedInodePath } from '@rfs/client/data-movement';
 import { MOUNT_STAGING_PREFIX, STORAGE_SETTINGS_XATTR } from '@rfs/protocol/attributes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { XAttrProto_XAttrNamespaceProto as Namespace } from '@rfs/protocol/messages';
 import { type ClusterDirectory, promoteTarget, promotionLosses, verifyMirror } from '../engine/index.js';
 import { readFileText, runRoundAndReportCopied, useTestClusters, writeTestFiles } from './clusters.fixture.js';
@@ -70,7 +69,7 @@ test('a round whose diff fails compares all files, and copies only those that di
   await runMirrorRound(source, target);
   await writeTestFiles(source, { 'd/changed': 'new' });
   await source.client.delete('/no-diff/gone', false);
-  const tooLarge = new FailureError(failure('SnapshotException', 'The snapshot diff is too large'));
+  const tooLarge = refusalError('SnapshotException', 'The snapshot diff is too large');
   const { snapshots } = source.client;
   const diff = snapshots.diff.bind(snapshots);
   t.mock.method(snapshots, 'diff', (root: string, from: string, to?: string) =>

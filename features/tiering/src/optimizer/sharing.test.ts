@@ -1,10 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { BlockPinned, type NamenodeConnector, reservedInodePath } from '@rfs/client/data-movement';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import {
   type DatanodeInfoProto,
   type HdfsFileStatusProto,
@@ -105,7 +104,7 @@ function passOver(count: number, settings: object, setCodec: () => object) {
     random: seededRandom(1),
     namenodes: { call },
     clock: { setTimer },
-    files: { open: () => Promise.reject(new FailureError(failure('AccessControlException', 'unreadable'))) },
+    files: { open: () => Promise.reject(refusalError('AccessControlException', 'unreadable')) },
     replace: () => Promise.reject(new BlockPinned('pinned')),
     callDatanode: async (_id: unknown, method: string) =>
       method === 'rfsSetCodec' ? setCodec() : { replicas: [{ index: 0, ...blockOn('a').replicas[0]?.stored }] },
@@ -124,7 +123,7 @@ test('a pinned replica stays where it is, and is still compressed', async () => 
 
 test('the pauses of a pass do not grow with the number of files that fail', async () => {
   const { optimizer, files, pauses } = passOver(100, { compression: 'lz4' }, () => {
-    throw new FailureError(failure('IOException', 'no room'));
+    throw refusalError('IOException', 'no room');
   });
   for (const file of files) await assert.rejects(optimizer.optimize(file), /no room/);
   assert.equal(pauses.length, 8 * 3);

@@ -1,7 +1,6 @@
 import { status as GrpcStatus } from '@grpc/grpc-js';
-import { FailureError } from '@rfs/base/failure';
 import type { CreateFileOptions, DfsClient, DfsInputStream, DfsOutputStream, FileStatus } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { FlightRefusal, invalidRequestRefusal, unsupportedRequestRefusal } from '../errors.js';
 import { inferPartitionType, type PartitionValue, parsePartitionDirectories } from './partitions.js';
 import { rejectInsideUnsupportedTable, rejectTableFormatMetadata } from './table-formats.js';
@@ -67,7 +66,7 @@ export function isHiddenFileName(path: string): boolean {
  */
 export async function listTableFiles(files: UserDfsClient, path: string): Promise<readonly TableFile[]> {
   const root = await files.getFileInfo(path);
-  if (root === undefined) throw new FailureError(failure('FileNotFoundException', `File does not exist: ${path}`));
+  if (root === undefined) throw refusalError('FileNotFoundException', `File does not exist: ${path}`);
   if (root.kind === 'file') return [{ path, version: versionOf(root), lengthBytes: root.lengthBytes, partitions: [] }];
   await rejectInsideUnsupportedTable(files, path);
   const found: FileStatus[] = [];

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash, createHmac } from 'node:crypto';
 import { after, before, describe, type TestContext, test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { ProcessCluster, runRfsInProcess } from '@rfs/testing/cluster';
 import { setS3XAttr } from '../store/index.js';
 import { MIN_SIZE_PART_DATA, TestGateway, type TestRequestOptions } from './gateway.fixture.js';
@@ -91,7 +90,7 @@ describe('races between concurrent S3 requests', () => {
     const seen: string[][] = [];
     const listAndFail = async () => {
       seen.push(await keysIn('/races', 'new/'));
-      throw new FailureError(failure('AccessControlException', 'Permission denied'));
+      throw refusalError('AccessControlException', 'Permission denied');
     };
     t.mock.method(attributes, 'setXAttr', listAndFail);
     t.mock.method(entries, 'setXAttrs', listAndFail);
@@ -160,7 +159,7 @@ describe('files that other protocols change', () => {
 
   test('a file whose length no datanode tells neither fails a listing nor holds it up', async (t) => {
     const stream = await s3.hdfs().create('/mixed/stuck');
-    const unknown = new FailureError(failure('IOException', 'Cannot obtain block length'));
+    const unknown = refusalError('IOException', 'Cannot obtain block length');
     const open = t.mock.method(s3.hdfs(), 'open', (): Promise<never> => Promise.reject(unknown));
     assert.deepEqual(await keysIn('/mixed', 'stuck'), ['stuck']);
     open.mock.mockImplementation(() => new Promise<never>(() => s3.advance(3000)));

@@ -6,7 +6,7 @@ import type { Logger } from '@rfs/base/log';
 import type { ChildThreadOrProcess } from '@rfs/base/threads';
 import { ChannelClosed, startProcess } from '@rfs/base/threads';
 import type { LostFoundPlan } from '@rfs/client/repair';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import type { NamenodeEnv } from '../env.js';
 import type { DataProcessJob, DataProcessMethods, DataProcessStartOptions } from './messages.js';
 
@@ -56,7 +56,7 @@ export class DataProcessLauncher {
     stop?.throwIfAborted();
     if (!(result instanceof Error)) return result;
     if (result instanceof ChannelClosed) throw exitError(result.message);
-    throw result instanceof FailureError ? result : new FailureError(failure('IOException', String(result)));
+    throw result instanceof FailureError ? result : refusalError('IOException', String(result));
   }
 
   /** Kills the process. The leader deletes the unfinished copy of a conversion later. */
@@ -86,7 +86,7 @@ export class DataProcessLauncher {
 }
 
 function exitError(cause: string): FailureError {
-  return new FailureError(failure('IOException', `the data process exited: ${cause}`));
+  return refusalError('IOException', `the data process exited: ${cause}`);
 }
 
 /** A data process for the namenode at `rpcAddress` (host:port), which `lifecycle` closes. */

@@ -5,10 +5,9 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { failure } from '@rfs/protocol/exceptions';
+import { refusalError } from '@rfs/protocol/exceptions';
 import { ProcessCluster, RFS_PROGRAM_PATH, until } from '@rfs/testing/cluster';
 import { type FsShellRunResult, ROOT_AS_SUPERUSER_ARGS, runFsShellInProcess } from './shell.fixture.js';
 
@@ -253,7 +252,7 @@ test('a copy whose file is created but cannot be opened leaves no temporary file
   const { create } = DfsClient.prototype;
   t.mock.method(DfsClient.prototype, 'create', async function (this: DfsClient, path: string) {
     await (await create.call(this, path)).close();
-    throw new FailureError(failure('IOException', 'the KMS refuses'));
+    throw refusalError('IOException', 'the KMS refuses');
   });
   assert.equal((await fs(['-put', '-', '/keyless'])).err, 'put: the KMS refuses\n');
   assert.equal((await fs(['-ls', '-C', '/keyless*'])).out, '');
