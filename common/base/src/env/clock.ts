@@ -24,7 +24,7 @@ export function msUntilNextPeriod(clock: Clock, periodMs: number): number {
 }
 
 /** Resolves after `ms`, or as soon as `stop` is aborted. */
-export function pause(clock: Clock, ms: number, stop?: AbortSignal): Promise<void> {
+export function pause(clock: Pick<Clock, 'setTimer'>, ms: number, stop?: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     const done = (): void => {
       timer.cancel();

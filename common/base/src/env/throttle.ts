@@ -1,4 +1,4 @@
-import type { Clock, Timer } from './clock.js';
+import { type Clock, pause, type Timer } from './clock.js';
 
 /** Unused bandwidth can be used later, but only within this time. */
 const BURST_MS = 500;
@@ -60,15 +60,7 @@ export class BandwidthThrottler {
   /** Counts bytes and waits as long as the limit requires, or until `signal` is aborted. */
   wait(bytes: number, signal?: AbortSignal): Promise<void> {
     const delayMs = this.take(bytes);
-    if (delayMs === 0 || signal?.aborted) return Promise.resolve();
-    return new Promise((resolve) => {
-      const end = (): void => {
-        timer.cancel();
-        signal?.removeEventListener('abort', end);
-        resolve();
-      };
-      const timer = this.resumeAfter(delayMs, end);
-      signal?.addEventListener('abort', end);
-    });
+    if (delayMs === 0) return Promise.resolve();
+    return pause({ setTimer: (ms, resume) => this.resumeAfter(ms, resume) }, delayMs, signal);
   }
 }
