@@ -224,7 +224,7 @@ export class BlockManagerHarness {
     );
   }
 
-  /** Advances the time and does all sliced work. If `alive`, live datanodes send heartbeats. */
+  /** Advances the time and does all sliced work. */
   advance(ms: number): void {
     this.nowMs += ms;
     this.settle();

@@ -76,8 +76,8 @@ export class KmsAcls {
   }
 
   /**
-   * Like `refusing`, for an operation on one key. `aclName` is the key's name, unless its attribute key.acl.name
-   * overrides it.
+   * Like `findRefusingAcl`, for an operation on one key. `aclName` is the key's name, unless its attribute
+   * key.acl.name overrides it.
    */
   refusingKey(caller: Caller, permission: KeyPermission, aclName: string): string | undefined {
     const acls = this.namedKeys.has(aclName)

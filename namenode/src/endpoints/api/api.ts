@@ -55,7 +55,7 @@ export interface AdminApi
 
 /** What an optional feature adds to the HTTP port. */
 export interface ApiExtension {
-  /** JSON routes below /api/v1, declared with `get` and `post`. */
+  /** JSON routes below /api/v1, declared with `defineGetRoute` and `definePostRoute`. */
   readonly routes?: readonly ApiRoute[];
   /** Adds other endpoints, such as downloads. */
   readonly plugin?: (scope: FastifyInstance) => void;

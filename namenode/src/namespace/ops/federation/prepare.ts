@@ -104,7 +104,7 @@ function prepare(context: NamespaceOpContext, command: PrepareCommand): PrepareR
     return { verdict: vote, directories: [] };
   }
   const { frozen, ...response } = vote;
-  // `commit` does nothing without a subject.
+  // `commitFederationProcedure` does nothing without a subject.
   assert(
     frozen.length > 0 || WITHOUT_SUBJECT.includes(command.intent),
     `procedure ${command.procedureId} is prepared without freezing what it will change`,

@@ -99,7 +99,7 @@ public final class Operations {
     }
   }
 
-  /** Answers of rfs that differ on purpose. The reasons are in src/differential/left-apart.ts. */
+  /** Answers of rfs that differ on purpose. The reasons are in src/differential/intended-differences.ts. */
   private static boolean onPurpose(AnyCall call, String ours, String theirs) {
     boolean refused = ours.startsWith("AccessControlException");
     boolean alsoThere = theirs.startsWith("AccessControlException");

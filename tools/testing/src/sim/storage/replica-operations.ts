@@ -157,7 +157,7 @@ export class SimReplicaOperations {
     return true;
   }
 
-  /** The real finalizeWhole: a replica that a power loss has left is finalized if it is the committed block. */
+  /** The real `finalizeIfComplete`: a replica that a power loss has left is finalized if it is the committed block. */
   finalizeWhole({ id, stamp }: BlockReference, lengthBytes: number): void {
     const replica = this.replicas.get(id);
     if (replica?.state === 'RWR' && replica.stamp === stamp && replica.text.length === lengthBytes)
