@@ -64,7 +64,7 @@ export const FEATURE_MAY_IMPORT: readonly string[] = [
 ];
 export const FEATURE_LIST_PATH = 'tools/rfs/src/features.ts';
 
-/** What the files that put a daemon together (`src/node` or `src/node.ts`) may import in addition. */
+/** What the files that put a daemon together (`src/node`) may import in addition. */
 export const COMPOSITION_ROOT_MAY_IMPORT: readonly string[] = ['@rfs/webhdfs'];
 
 /** What a test may import in addition to what its package may import. */
