@@ -458,7 +458,7 @@ export class NamenodeMetrics implements ReplicationObserver {
   }
 
   /** The totals of the completed calls, by method. */
-  get answered(): RpcMethodTotals[] {
+  get methodTotals(): RpcMethodTotals[] {
     return Array.from(this.calls, ([{ protocol, name }, { seconds, failures }]) => ({
       protocol,
       name,

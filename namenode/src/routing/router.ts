@@ -331,11 +331,11 @@ export class CallRouter implements CallRerouter {
       const left = (this.forwardedBy.get(user) as number) - 1;
       if (left === 0) this.forwardedBy.delete(user);
       else this.forwardedBy.set(user, left);
-      this.answered(call, response, stateId);
+      this.onResponse(call, response, stateId);
     });
   }
 
-  private answered(call: RoutedCall, response: Uint8Array | HdfsFailure, stateId: number): void {
+  private onResponse(call: RoutedCall, response: Uint8Array | HdfsFailure, stateId: number): void {
     if (response instanceof Uint8Array) {
       if (call.reads) this.counts.readsForwarded++;
       else this.counts.changesForwarded++;

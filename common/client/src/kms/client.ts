@@ -208,11 +208,11 @@ export class KmsClient {
       timer.cancel();
       this.running.delete(call);
     }
-    const answered = `the KMS at ${url.host} responded with ${status}`;
-    if (UNAVAILABLE.includes(status)) throw refusalError('ConnectException', answered);
+    const summary = `the KMS at ${url.host} responded with ${status}`;
+    if (UNAVAILABLE.includes(status)) throw refusalError('ConnectException', summary);
     const advice =
       status === 401 ? ': authentication is required. Use kinit, or a token file from "rfs token create"' : '';
-    if (status >= 300) throw new FailureError(parseRemoteException(text, answered + advice));
+    if (status >= 300) throw new FailureError(parseRemoteException(text, summary + advice));
     try {
       return text === '' ? undefined : JSON.parse(text);
     } catch {

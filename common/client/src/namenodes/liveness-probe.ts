@@ -33,7 +33,7 @@ export function createNamenodeLivenessProbe<Other extends RpcCaller>(
     const requestedMs = clock.monotonicMs();
     const requested = new Set<Other>();
     let isOver = false;
-    const isUnresponsive = (): boolean => !isOver && unresponsive.lastHeardMs < requestedMs;
+    const isUnresponsive = (): boolean => !isOver && unresponsive.lastReceivedMs < requestedMs;
     const check = new PeriodicTask(clock, CHECK_MS, () => {
       if (!isUnresponsive()) return;
       for (const other of others()) {

@@ -83,7 +83,7 @@ export class DigestMd5Server {
   readonly challenge: Buffer;
   private readonly options: DigestMd5Options;
   private readonly nonce: string;
-  private answered = false;
+  private hasResponded = false;
 
   constructor(options: DigestMd5Options) {
     this.options = options;
@@ -98,8 +98,8 @@ export class DigestMd5Server {
 
   /** Reads the response to the challenge. The caller can then look up the password asynchronously. Throws SaslError. */
   readResponse(message: Uint8Array): UnverifiedDigestResponse {
-    if (this.answered) throw new SaslError('DIGEST-MD5: a second response to one challenge');
-    this.answered = true;
+    if (this.hasResponded) throw new SaslError('DIGEST-MD5: a second response to one challenge');
+    this.hasResponded = true;
     const { protocol, serverName, qops, ciphers = CIPHERS } = this.options;
     const response = new DigestDirectives(message);
     const username = response.required('username');

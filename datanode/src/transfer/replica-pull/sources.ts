@@ -67,14 +67,14 @@ export class ReplicaPullSourceSelector<Node> {
           running++;
           datanode.running.push(beganMs);
           const release = () => datanode.running.splice(datanode.running.indexOf(beganMs), 1);
-          const answered = (response: T): void => {
+          const onResponse = (response: T): void => {
             release();
             if (ended.signal.aborted) return;
             this.lastMs = clock.monotonicMs() - beganMs;
             for (const loser of earlier) loser.losses++;
             resolve(response);
           };
-          request(datanode.node, ended.signal).then(answered, (failure) => {
+          request(datanode.node, ended.signal).then(onResponse, (failure) => {
             release();
             if (ended.signal.aborted) return;
             running--;

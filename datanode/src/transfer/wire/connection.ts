@@ -57,7 +57,7 @@ export class DataConnection implements SocketHandler {
   private awaited = true;
   private lost: ConnectionLost | null = null;
   private finished = false;
-  private answered = false;
+  private hasResponded = false;
   private open = true;
   private readonly lostListeners: ((error: ConnectionLost) => void)[] = [];
   private readonly goneListeners: (() => void)[] = [];
@@ -135,7 +135,7 @@ export class DataConnection implements SocketHandler {
    */
   isIdle(nowMs: number): boolean {
     const [receivedMs, sentMs] = [this.received.quietMs(nowMs), this.sent.quietMs(nowMs)];
-    const quietMs = this.answered ? receivedMs : Math.min(receivedMs, sentMs);
+    const quietMs = this.hasResponded ? receivedMs : Math.min(receivedMs, sentMs);
     if (this.idleLimitMs === 0 || quietMs <= this.idleLimitMs) return false;
     return (this.handler !== null && this.awaited) || this.finished || this.waitingBytes > 0;
   }
@@ -291,7 +291,7 @@ export class DataConnection implements SocketHandler {
    * kernel also accepts bytes on behalf of a hung process.
    */
   expectResponses(): void {
-    this.answered = true;
+    this.hasResponded = true;
     this.received.happened = true;
   }
 

@@ -92,7 +92,7 @@ export async function runQueryCommand(
       await database.run(`copy (${sql}) to ${quoteSqlLiteral(resolve(workingDirectory, parquet))} (format parquet)`);
       return 0;
     }
-    const result = await database.ask(sql);
+    const result = await database.query(sql);
     terminal.out(
       json ? formatResultAsJson(result) : csv ? formatResultAsCsv(result) : formatResultAsTable(result, preset?.bars),
     );

@@ -23,8 +23,11 @@ const run: ExportThreadCalls['run'] = async (location, request, stopped) => {
     if (isFailure(job)) return job;
     host.notify('begun', job.state);
     while (job.read(isStopped) && !isStopped()) {
-      const { asks } = job;
-      const chunk = job.take(asks && (await host.call('locate', withTransferList(asks, [asks.buffer as ArrayBuffer]))));
+      const { blockIdsToLocate } = job;
+      const chunk = job.take(
+        blockIdsToLocate &&
+          (await host.call('locate', withTransferList(blockIdsToLocate, [blockIdsToLocate.buffer as ArrayBuffer]))),
+      );
       await host.call('awaitCredit');
       send(chunk);
     }

@@ -137,7 +137,7 @@ export class ExportJob {
   }
 
   /**
-   * Reads the next rows. The caller must then look up the blocks in `asks`, and call `take`. Returns false at the end.
+   * Reads the next rows. The caller must then look up the blocks in `blockIdsToLocate`, and call `take`. Returns false at the end.
    * @param isStopped cancels the read, because a table with few rows may need a walk of the whole namespace
    */
   read(isStopped = (): boolean => false): boolean {
@@ -150,8 +150,8 @@ export class ExportJob {
     return true;
   }
 
-  get asks(): Float64Array | undefined {
-    return this.table.asks;
+  get blockIdsToLocate(): Float64Array | undefined {
+    return this.table.blockIdsToLocate;
   }
 
   /** The bytes for the rows that were read. */

@@ -51,7 +51,7 @@ function open(settings: Partial<QuerySettings> = {}) {
   });
   /** The rows as JSON, or the refusal. */
   return async (sql: string, user = 'ann', path = '/', signal = new AbortController().signal): Promise<string> => {
-    const found = await queries.answer(new Caller(user, [], user === 'root'), { sql, path, snapshot: '' }, signal);
+    const found = await queries.execute(new Caller(user, [], user === 'root'), { sql, path, snapshot: '' }, signal);
     return isFailure(found) ? found.message : `${found.truncated ? 'truncated ' : ''}${JSON.stringify(found.rows)}`;
   };
 }

@@ -57,7 +57,7 @@ export class SqlQueryService {
   }
 
   /** @param unwanted cancels the query when it is aborted */
-  async answer(caller: Caller, query: SqlQueryRequest, unwanted: AbortSignal): Promise<SqlQueryResponse | Failure> {
+  async execute(caller: Caller, query: SqlQueryRequest, unwanted: AbortSignal): Promise<SqlQueryResponse | Failure> {
     const { enabled, timeoutMs } = this.deps.querySettings;
     if (!enabled) {
       return failure(

@@ -35,7 +35,7 @@ async function run({ sql, memoryBytes, snapshot, tables, maxRows }: QueryProcess
     if (name !== SNAPSHOT_TABLE_NAME) await database.run(loadTableSql(name, source, hasNames));
     else await database.run(`drop table ${name}; create view ${name} as from ${snapshotFilesSql(source, snapshot)}`);
   }
-  return database.ask(sql, maxRows);
+  return database.query(sql, maxRows);
 }
 
 const task = (await json(process.stdin)) as QueryProcessInput;

@@ -68,7 +68,7 @@ export function queryRoutes(queries: SqlQueryService, service: ClientService): r
       run: async ({ caller, identity, body, signal }) => {
         const query = { path: '/', snapshot: '', ...body, identity };
         const found =
-          (await waitForCommittedChanges(service, caller.user)) ?? (await queries.answer(caller, query, signal));
+          (await waitForCommittedChanges(service, caller.user)) ?? (await queries.execute(caller, query, signal));
         if (isFailure(found)) return found;
         return {
           ...found,

@@ -79,7 +79,7 @@ export class DuckDbDatabase {
     if (count !== 1) throw new SqlError('expected one SQL statement');
     // With these optimizations, the plan for empty tables would not read all columns that are needed later.
     await this.run("set disabled_optimizers = 'filter_pushdown,statistics_propagation,empty_result_pullup'");
-    const { rows } = await this.ask(`explain (format json)\n${sql}`);
+    const { rows } = await this.query(`explain (format json)\n${sql}`);
     await this.run("set disabled_optimizers = ''");
     const found = new Map<string, string[]>();
     const visit = ({ children, extra_info: { Table: table, Projections: columns = [] } }: PlanStep): void => {
@@ -97,7 +97,7 @@ export class DuckDbDatabase {
   }
 
   /** The first rows of the result. The remaining rows are not computed if the query allows that. Throws SqlError. */
-  async ask(sql: string, maxRows = Number.POSITIVE_INFINITY): Promise<SqlResult> {
+  async query(sql: string, maxRows = Number.POSITIVE_INFINITY): Promise<SqlResult> {
     const reader = await this.connection.streamAndReadUntil(sql, maxRows).catch(refuse);
     const types = reader.columnTypes().map((type) => NUMBER.test(String(type)));
     return {

@@ -63,7 +63,7 @@ export class PlacementDriverClient {
   }
 
   private async findLeader(deadline: Deadline): Promise<string> {
-    const ask = async (address: string): Promise<string> => {
+    const findLeaderAt = async (address: string): Promise<string> => {
       const { header, members, leader } = await this.callAt(address, 'GetMembers', {}, deadline);
       const [url] = leader?.client_urls ?? [];
       if (url === undefined) throw new Error(`PD at ${address} knows no leader`);
@@ -72,7 +72,7 @@ export class PlacementDriverClient {
       return addressOf(url);
     };
     try {
-      return await Promise.any([...new Set([...this.seeds, ...this.members])].map(ask));
+      return await Promise.any([...new Set([...this.seeds, ...this.members])].map(findLeaderAt));
     } catch (error) {
       throw new Error((error as AggregateError).errors.map(({ message }) => message).join('; '));
     }

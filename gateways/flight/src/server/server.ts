@@ -133,11 +133,11 @@ export class FlightServer {
 
   private async *asUser(
     { headers, trailers }: GrpcCall,
-    answer: (context: Context) => AsyncIterable<Buffer>,
+    respond: (context: Context) => AsyncIterable<Buffer>,
   ): AsyncGenerator<Buffer, void> {
     const { release, ...access } = this.options.acquire(callerOf(headers, this.options.callers));
     try {
-      yield* answer({ ...access, locations: this.locations, engine: this.engine });
+      yield* respond({ ...access, locations: this.locations, engine: this.engine });
     } finally {
       trailers.set(WORKER_RSS_TRAILER, String(process.memoryUsage.rss()));
       release();

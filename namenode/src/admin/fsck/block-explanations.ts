@@ -269,11 +269,11 @@ function formatIncidentHistory({ wallMinusMonotonicMs }: BlockExplanationDeps, {
   const at = (ms: number): string => new Date(ms + wallMinusMonotonicMs).toISOString().replace(/\.\d+Z$/, 'Z');
   if (incidents.length === 0) return 'The time is unknown: this namenode has no record of it.';
   return incidents
-    .map(({ kind, datanode, atMs, lastHeardMs, by }) => {
+    .map(({ kind, datanode, atMs, lastHeartbeatMs, by }) => {
       const reporter = by === '' ? '' : ` by ${by}`;
       switch (kind) {
         case 'DIED':
-          return `The last good replica was on ${datanode}, declared dead at ${at(atMs)} (last heartbeat at ${at(lastHeardMs)}).`;
+          return `The last good replica was on ${datanode}, declared dead at ${at(atMs)} (last heartbeat at ${at(lastHeartbeatMs)}).`;
         case 'VOLUME_FAILED':
           return `The last good replica was on a volume of ${datanode} that failed at ${at(atMs)}.`;
         case 'GONE':

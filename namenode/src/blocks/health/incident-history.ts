@@ -14,7 +14,7 @@ export interface ReplicaIncident {
   /** Monotonic ms. */
   readonly atMs: number;
   /** The time of the datanode's last heartbeat, in monotonic ms. */
-  readonly lastHeardMs: number;
+  readonly lastHeartbeatMs: number;
   /** The reporter of the incident; empty if unknown or if the incident was not reported. */
   readonly by: string;
 }
@@ -43,7 +43,7 @@ export class ReplicaIncidentHistory {
     if (incidents.some((before) => before.kind === kind && before.datanode === name)) return;
     this.blocks.delete(block);
     this.blocks.set(block, incidents);
-    incidents.push({ kind, datanode: name, atMs, lastHeardMs: datanode.lastUpdateMs, by });
+    incidents.push({ kind, datanode: name, atMs, lastHeartbeatMs: datanode.lastUpdateMs, by });
     if (incidents.length > INCIDENTS) incidents.shift();
     if (this.blocks.size <= BLOCKS) return;
     for (const [oldest] of this.blocks) {

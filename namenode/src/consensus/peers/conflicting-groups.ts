@@ -43,14 +43,14 @@ export async function checkConflictingGroups(
   addresses: readonly string[],
 ): Promise<Exclude<Decision, 'wait'>> {
   for (; ; await pause(caller.clock, POLL_MS)) {
-    const answered = new AbortController();
+    const waiting = new AbortController();
     const limit = own.soleVoter
       ? []
-      : [pause(caller.clock, SHORT_WAIT_MS, answered.signal).then((): MemberDescribeResult[] => [])];
+      : [pause(caller.clock, SHORT_WAIT_MS, waiting.signal).then((): MemberDescribeResult[] => [])];
     const responses = await Promise.all(
       addresses.map((each) => Promise.race([describeAllMembers(caller, [each]), ...limit])),
     );
-    answered.abort();
+    waiting.abort();
     const decision = resolveRaftGroupConflict(own, responses.flat());
     if (decision !== 'wait') return decision;
   }

@@ -84,12 +84,12 @@ export class RackResolver {
     const { known } = this;
     lookup(addresses, (racks) => {
       // A result from before a `replace` may be outdated, so the lookup is repeated.
-      if (known === this.known) this.answered(addresses, racks);
+      if (known === this.known) this.onResolved(addresses, racks);
       this.request(lookup);
     });
   }
 
-  private answered(addresses: readonly string[], racks: readonly string[] | undefined): void {
+  private onResolved(addresses: readonly string[], racks: readonly string[] | undefined): void {
     if (this.known.size + addresses.length > MAX_KNOWN) this.known.clear();
     if (this.unknown.size + addresses.length > MAX_KNOWN) this.unknown.clear();
     for (const [i, address] of addresses.entries()) {

@@ -66,7 +66,7 @@ export function createNamenodeStatusView(
       port: rpc.port,
       connectionsByUser: rpc.connectionsByUser(),
       queue: running.services.routing.callQueue,
-      methods: nodeMetrics.answered,
+      methods: nodeMetrics.methodTotals,
     }),
     journal: () => {
       const { count: syncs, entries, seconds: syncSeconds } = nodeMetrics.journalWrites;

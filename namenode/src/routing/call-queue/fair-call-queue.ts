@@ -115,7 +115,7 @@ export class FairCallQueue {
       return proceed(method, request, context, sink);
     }
     const Kind = sink.replyBytes === undefined ? QueuedCall : QueuedEncodedResponseCall;
-    const call = new Kind(account, method, request as object, context, sink, proceed, this.answered);
+    const call = new Kind(account, method, request as object, context, sink, proceed, this.onResponse);
     const isFree = this.ready.size === 0 && this.iterationMs < this.limits.sliceMs;
     if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call);
     else if (this.hasRoomFor(account)) this.enqueue(call);
@@ -296,7 +296,7 @@ export class FairCallQueue {
     this.lastCaller = account;
   }
 
-  private readonly answered = ({ account, epoch, reservedMs }: QueuedCall): void => {
+  private readonly onResponse = ({ account, epoch, reservedMs }: QueuedCall): void => {
     account.countResponse();
     if (epoch === account.epoch) account.reservedMs -= reservedMs;
     if (account.expiry !== undefined) this.review(account);

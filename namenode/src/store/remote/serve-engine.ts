@@ -29,7 +29,7 @@ async function readUntil(
 
 /** Serves the `WorkerStoreConnection` that has started this thread. */
 export async function serveEngineInWorker(open: RemoteStoreDriver['open']): Promise<void> {
-  const { port, answered, ...settings } = workerData as RemoteStoreWorkerData;
+  const { port, responseCount, ...settings } = workerData as RemoteStoreWorkerData;
   const engine = await open(settings, { ...silentLogger, warn: (...warning) => parent.notify('warn', ...warning) });
   const parent: ThreadChannel<Pick<Logger, 'warn'>> = serveParent({
     read: (query) => readRowsAsLatin1(engine, query),
@@ -37,8 +37,8 @@ export async function serveEngineInWorker(open: RemoteStoreDriver['open']): Prom
     async readBlocking(id, query, waitMs) {
       const result = await readUntil(engine, query, systemClock.monotonicMs() + waitMs);
       port.postMessage({ id, result } satisfies BlockingReadResult);
-      Atomics.add(answered, 0, 1);
-      Atomics.notify(answered, 0);
+      Atomics.add(responseCount, 0, 1);
+      Atomics.notify(responseCount, 0);
     },
   } satisfies RemoteStoreWorkerMethods);
 }

@@ -10,10 +10,10 @@ import type {
 } from './connection.js';
 import type { RemoteStoreConnectOptions, RemoteStoreEngineSettings } from './engine.js';
 
-/** What the thread is started with. It posts the results of blocking reads to `port`, and counts them in `answered`. */
+/** What the thread is started with. It posts the results of blocking reads to `port`, and counts them in `responseCount`. */
 export interface RemoteStoreWorkerData extends RemoteStoreEngineSettings {
   readonly port: MessagePort;
-  readonly answered: Int32Array;
+  readonly responseCount: Int32Array;
 }
 
 /** The methods of the thread. See `serveEngineInWorker`. */
@@ -37,7 +37,7 @@ export interface BlockingReadResult {
 export class WorkerStoreConnection implements RemoteStoreConnection {
   private readonly thread: ChildThreadOrProcess<RemoteStoreWorkerMethods>;
   private readonly port: MessagePort;
-  private readonly answered = new Int32Array(new SharedArrayBuffer(4));
+  private readonly responseCount = new Int32Array(new SharedArrayBuffer(4));
   private isClosed = false;
   private lastId = 0;
 
@@ -48,7 +48,7 @@ export class WorkerStoreConnection implements RemoteStoreConnection {
     fatal: (error: Error) => void,
   ) {
     const { port1, port2 } = new MessageChannel();
-    const workerData: RemoteStoreWorkerData = { ...settings, port: port2, answered: this.answered };
+    const workerData: RemoteStoreWorkerData = { ...settings, port: port2, responseCount: this.responseCount };
     this.port = port1;
     this.thread = startThread(new URL(thread), log, { workerData, transferList: [port2] });
     void this.thread.exited.then(
@@ -68,13 +68,13 @@ export class WorkerStoreConnection implements RemoteStoreConnection {
     const id = ++this.lastId;
     this.thread.channel.notify('readBlocking', id, query, waitMs);
     for (;;) {
-      const count = Atomics.load(this.answered, 0);
+      const count = Atomics.load(this.responseCount, 0);
       // Results of earlier reads, which came too late, are dropped.
       const response: BlockingReadResult | undefined = receiveMessageOnPort(this.port)?.message;
       if (response?.id === id) {
         return typeof response.result === 'string' ? new Error(response.result) : response.result;
       }
-      if (response === undefined && Atomics.wait(this.answered, 0, count, waitMs) === 'timed-out') {
+      if (response === undefined && Atomics.wait(this.responseCount, 0, count, waitMs) === 'timed-out') {
         return new Error(`no response within ${waitMs} ms`);
       }
     }

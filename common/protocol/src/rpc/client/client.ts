@@ -62,7 +62,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
   private ended: HdfsFailure | null = null;
   private timer: Timer | null = null;
   private timerAtMs = Number.POSITIVE_INFINITY;
-  lastHeardMs: number;
+  lastReceivedMs: number;
   /** The number of pending calls other than probes, and the time since which that number has been above zero. */
   private owed = 0;
   private busySinceMs = 0;
@@ -73,7 +73,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
   private constructor(options: RpcClientOptions, done: (result: RpcClient | HdfsFailure) => void) {
     this.options = options;
     this.onConnected = done;
-    this.lastHeardMs = options.clock.monotonicMs();
+    this.lastReceivedMs = options.clock.monotonicMs();
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
     const { host, port, bindAddress: localAddress, avoidsIpv6, secret, credentials, unref, clock } = options;
     const certificate = credentials?.certificate;
@@ -136,7 +136,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
     const nowMs = clock.monotonicMs();
     const isProbe = options?.isProbe ?? false;
     if (!isProbe && this.owed++ === 0) this.busySinceMs = nowMs;
-    this.isRare = nowMs - this.lastHeardMs > RARE_MS;
+    this.isRare = nowMs - this.lastReceivedMs > RARE_MS;
     const deadlineMs = nowMs + (options?.timeoutMs ?? this.options.callTimeoutMs ?? 120_000);
     this.encode(protocol, name, request, callId, options);
     const codec = (protocol.methods[name] as Methods[Name]).response;
@@ -169,7 +169,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
 
   bytes(memory: Buffer, length: number): void {
     if (this.ended !== null) return;
-    this.lastHeardMs = this.options.clock.monotonicMs();
+    this.lastReceivedMs = this.options.clock.monotonicMs();
     if (!this.frames.feed(memory, 0, length))
       this.end(failure('IOException', `${this.name}: the response exceeds the maximum length`));
   }
@@ -370,7 +370,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
     }
     this.timedOut(expired);
     if (this.ended !== null || this.waiting.size === 0) return;
-    if (now - this.lastHeardMs >= pingMs) {
+    if (now - this.lastReceivedMs >= pingMs) {
       const writer = this.sendBuffer.writer;
       const start = writer.offset;
       writer.uint32(0);
@@ -398,7 +398,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
   private get probeAtMs(): number {
     const { livenessProbe } = this.options;
     if (livenessProbe === undefined || this.isRequesting || this.owed === 0) return Number.POSITIVE_INFINITY;
-    return Math.max(this.lastHeardMs, this.busySinceMs) + livenessProbe.silenceMs;
+    return Math.max(this.lastReceivedMs, this.busySinceMs) + livenessProbe.silenceMs;
   }
 
   /** Closes the connection to an unresponsive server. */
@@ -408,7 +408,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
     this.isRequesting = true;
     const done = (response: unknown): void => {
       this.isRequesting = false;
-      const silent = isFailure(response) && response.code === 'SocketTimeoutException' && this.lastHeardMs < now;
+      const silent = isFailure(response) && response.code === 'SocketTimeoutException' && this.lastReceivedMs < now;
       if (silent) this.end(failure('EOFException', `${this.name}: the server has stopped responding`));
     };
     livenessProbe.probe(this, done, livenessProbe.responseMs);

@@ -57,7 +57,7 @@ export interface LivenessProbe {
 /** The connection to a server that has been silent. */
 export interface UnresponsiveConnection extends RpcCaller {
   /** When the server has last sent something, on the monotonic clock. */
-  readonly lastHeardMs: number;
+  readonly lastReceivedMs: number;
   close(): void;
 }
 

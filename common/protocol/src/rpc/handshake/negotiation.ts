@@ -37,14 +37,14 @@ export class FatalRpcRefusal extends Error {
   /** RpcErrorCodeProto. */
   readonly detail: number;
   /** True if the response was already written. */
-  readonly answered: boolean;
+  readonly hasResponded: boolean;
 
-  constructor(code: string, message: string, detail: number, answered = false) {
+  constructor(code: string, message: string, detail: number, hasResponded = false) {
     super(message);
     this.code = code;
     this.javaClass = javaClassOf(code);
     this.detail = detail;
-    this.answered = answered;
+    this.hasResponded = hasResponded;
   }
 }
 

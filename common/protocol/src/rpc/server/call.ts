@@ -57,7 +57,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   span: Span | undefined = undefined;
   /** True when the response is an exception. */
   failed = false;
-  answered = false;
+  hasResponded = false;
   /** Called before a response that is no exception is sent. */
   onSuccess: (() => void) | undefined = undefined;
 
@@ -144,7 +144,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
 
   private finish(): void {
     // PERF: no `assert` here, because its message would be built on every call.
-    if (this.answered) throw new AssertionFailure(`call ${this.callId} of ${this.method.name} is answered twice`);
-    this.answered = true;
+    if (this.hasResponded) throw new AssertionFailure(`call ${this.callId} of ${this.method.name} is answered twice`);
+    this.hasResponded = true;
   }
 }

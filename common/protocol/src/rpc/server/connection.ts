@@ -471,7 +471,7 @@ export class RpcConnection implements RpcSocketEvents {
       method.handle(call, request);
     } catch (error) {
       const refusal = this.server.refusalForError(method.name, error, call.span);
-      if (!call.answered) call.fail(refusal);
+      if (!call.hasResponded) call.fail(refusal);
     }
   }
 
@@ -574,7 +574,7 @@ export class RpcConnection implements RpcSocketEvents {
     const { message } = isClientError ? error : this.server.refusalForError('a frame', error);
     if (error instanceof FatalRpcRefusal && error.detail === ErrorCode.FATAL_UNAUTHORIZED) this.noteRefusal(error);
     else this.server.malformed(this, message);
-    if (error instanceof FatalRpcRefusal && error.answered) {
+    if (error instanceof FatalRpcRefusal && error.hasResponded) {
       this.shutDown();
       return;
     }

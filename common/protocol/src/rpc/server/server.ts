@@ -114,7 +114,7 @@ export class RpcServer implements RpcServerContext {
   private logAtMs = Number.NEGATIVE_INFINITY;
   private activeConnections: RpcConnection[] = [];
   private iterationNumber = 0;
-  private answered: RpcCall<unknown>[] = [];
+  private completedCalls: RpcCall<unknown>[] = [];
   private readonly runIteration: () => void;
   /** The main port first. */
   private listeners: ListeningPort[] = [];
@@ -285,7 +285,7 @@ export class RpcServer implements RpcServerContext {
     if (call.span !== undefined) call.span.end();
     if (this.options.onCall === undefined) return;
     this.queueIteration();
-    this.answered.push(call);
+    this.completedCalls.push(call);
   }
 
   /** Used by connections: the client has identified itself. */
@@ -364,22 +364,24 @@ export class RpcServer implements RpcServerContext {
   }
 
   private queueIteration(): void {
-    if (this.activeConnections.length === 0 && this.answered.length === 0) atEndOfEventLoopIteration(this.runIteration);
+    if (this.activeConnections.length === 0 && this.completedCalls.length === 0)
+      atEndOfEventLoopIteration(this.runIteration);
   }
 
   private endIteration(): void {
-    const { activeConnections, answered } = this;
+    const { activeConnections, completedCalls } = this;
     this.activeConnections = [];
-    this.answered = [];
+    this.completedCalls = [];
     this.iterationNumber++;
     for (const connection of activeConnections) connection.endOfIteration(this.iterationNumber);
-    if (answered.length > 0) this.observe(answered);
+    if (completedCalls.length > 0) this.observe(completedCalls);
   }
 
   /** PERF: reads the clock only once for all calls of an event-loop iteration. */
-  private observe(answered: readonly RpcCall<unknown>[]): void {
+  private observe(completedCalls: readonly RpcCall<unknown>[]): void {
     const nowMs = this.clock.monotonicMs();
-    for (const { method, receivedMs, failed } of answered) this.options.onCall?.(method, nowMs - receivedMs, failed);
+    for (const { method, receivedMs, failed } of completedCalls)
+      this.options.onCall?.(method, nowMs - receivedMs, failed);
   }
 
   private sweepConnections(): void {

@@ -64,8 +64,8 @@ test("a user's unread responses block only those connections of that user that h
   stalledClient.send(encodeGetFileInfoCall(2, '/'), encodeGetFileInfoCall(3, '/'));
   await until(() => calls.length === 3);
   await connect('ann');
-  const [answered, held, orphan, other] = calls;
-  answered?.fail(failure('IOException', 'x'.repeat(16 << 20)));
+  const [completed, held, orphan, other] = calls;
+  completed?.fail(failure('IOException', 'x'.repeat(16 << 20)));
   let isResumed = false;
   const resume = (): void => {
     isResumed = true;
@@ -75,7 +75,7 @@ test("a user's unread responses block only those connections of that user that h
   await until(() => isResumed);
   stalledClient.socket.destroy();
   await until(() => server.stats.connections === 1);
-  assert.ok(orphan?.holdWhileUnread(assert.fail) && orphan.answered, 'the call of a client that is gone ends');
+  assert.ok(orphan?.holdWhileUnread(assert.fail) && orphan.hasResponded, 'the call of a client that is gone ends');
   const load = server.users.byUser.get('ann');
   assert.deepEqual([load?.connections, load?.calls, load?.unreadBytes], [1, 2, 0]);
 });

@@ -113,7 +113,7 @@ function Workbench({ questions, tables }: Catalog) {
           {run.failure}
         </pre>
       )}
-      {run?.state === 'answered' && <QueryResultTable answer={run.answer} tookMs={run.tookMs} bars={preset?.bars} />}
+      {run?.state === 'done' && <QueryResultTable result={run.result} tookMs={run.tookMs} bars={preset?.bars} />}
       <Tables tables={tables} open={request.sql === ''} />
     </>
   );

@@ -6,15 +6,15 @@ import { saveBlob } from '../transfers/index.js';
 import type { QueryResult, QueryResultColumn } from './run.js';
 
 interface ResultProps {
-  readonly answer: QueryResult;
+  readonly result: QueryResult;
   readonly tookMs: number;
   /** The column that is drawn as bars at first. */
   readonly bars: string | undefined;
 }
 
 /** The response to a query as a table, with one of its columns as a bar chart. */
-export function QueryResultTable({ answer, tookMs, bars }: ResultProps) {
-  const { columns, rows, truncated } = answer;
+export function QueryResultTable({ result, tookMs, bars }: ResultProps) {
+  const { columns, rows, truncated } = result;
   const [chosen, choose] = useState(bars ?? '');
   const numeric = columns.filter(({ kind }) => kind !== 'other');
   const drawn = columns.findIndex(({ name, kind }) => name === chosen && kind !== 'other');
@@ -38,7 +38,7 @@ export function QueryResultTable({ answer, tookMs, bars }: ResultProps) {
             ))}
           </select>
         )}
-        <button type="button" onClick={() => save(answer)}>
+        <button type="button" onClick={() => save(result)}>
           <Download size={16} /> CSV
         </button>
       </div>
@@ -79,5 +79,5 @@ function plainText(value: unknown): string {
 function save({ columns, rows }: QueryResult): void {
   const texts = rows.map((row) => row.map((value) => (value === null ? '' : plainText(value))));
   const csv = csvFormatRows([columns.map(({ name }) => name), ...texts]);
-  saveBlob(new Blob([`${csv}\n`], { type: 'text/csv;charset=utf-8' }), 'answer.csv');
+  saveBlob(new Blob([`${csv}\n`], { type: 'text/csv;charset=utf-8' }), 'result.csv');
 }

@@ -20,7 +20,7 @@ export interface SqlQueryRequest {
 
 export type QueryRunState =
   | { readonly state: 'running'; readonly note: string; stop(): void }
-  | { readonly state: 'answered'; readonly answer: QueryResult; readonly tookMs: number }
+  | { readonly state: 'done'; readonly result: QueryResult; readonly tookMs: number }
   | { readonly state: 'failed'; readonly failure: string };
 
 const RETRY_MS = 500;
@@ -43,8 +43,8 @@ export function useSqlQuery(query: SqlQueryRequest | undefined): QueryRunState |
     const attempt = async () => {
       const startMs = performance.now();
       try {
-        const answer = await postJson<QueryResult>('/query', query, signal);
-        show({ state: 'answered', answer, tookMs: performance.now() - startMs });
+        const result = await postJson<QueryResult>('/query', query, signal);
+        show({ state: 'done', result, tookMs: performance.now() - startMs });
       } catch (error) {
         if (error instanceof Refusal && error.exception === 'RetriableException') {
           show({ state: 'running', note: `Waiting: ${error.message}`, stop });

@@ -36,7 +36,8 @@ export async function startMockConsoleServer(datanodes: number, nowMs: number): 
     const { pathname, searchParams } = new URL(request.url ?? '/', 'http://localhost');
     if (pathname === '/api/v1/events') sendEvents(response, nodes, nowMs);
     else if (pathname === '/events') response.writeHead(200, { 'Content-Type': 'text/event-stream' }).flushHeaders();
-    else if (pathname.startsWith('/api/v1/')) sendJson(response, answer(pathname.slice(7), searchParams, nodes, nowMs));
+    else if (pathname.startsWith('/api/v1/'))
+      sendJson(response, mockResponse(pathname.slice(7), searchParams, nodes, nowMs));
     else if (pathname.startsWith('/webhdfs/v1'))
       sendJson(response, listing(pathname.slice(11), searchParams, nodes, nowMs));
     else sendFile(response, pathname);
@@ -74,7 +75,7 @@ function sendEvents(response: ServerResponse, nodes: readonly DatanodeStatus[], 
   response.write(`event: sample\ndata: ${JSON.stringify(mockMetricsSampleAt(nowMs, overview))}\n\n`);
 }
 
-function answer(path: string, query: URLSearchParams, nodes: readonly DatanodeStatus[], nowMs: number): unknown {
+function mockResponse(path: string, query: URLSearchParams, nodes: readonly DatanodeStatus[], nowMs: number): unknown {
   const now = mockOverview(nodes, nowMs);
   const { usedBytes } = now.capacity;
   const datanode = nodes.find(({ name }) => name === query.get('name'));

@@ -24,7 +24,7 @@ test('a digest is exported only to those who may read the file, and only for the
       const what = { path: '/', table, format: 'jsonl', columns: ['digest'], rows: true, defaultPolicy: 7 } as const;
       const job = ExportJob.begin(harness.store, { ...who, ...what });
       assert.ok(!isFailure(job) && job.read());
-      assert.deepEqual(job.asks, Float64Array.of(id), 'also when the column of the ids is not exported');
+      assert.deepEqual(job.blockIdsToLocate, Float64Array.of(id), 'also when the column of the ids is not exported');
       const bytes = job.take({
         starts: Uint32Array.of(0, 1),
         volumes: Uint32Array.of(0),

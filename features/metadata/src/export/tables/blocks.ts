@@ -66,7 +66,7 @@ export class BlocksTable implements ExportTableBuilder {
     return remainingRowCapacity(this.columns, maxTextBytes);
   }
 
-  get asks(): Float64Array {
+  get blockIdsToLocate(): Float64Array {
     return Float64Array.from(this.ids);
   }
 
@@ -161,8 +161,8 @@ export class ReplicasTable implements ExportTableBuilder {
     return this.blocks.room(maxTextBytes);
   }
 
-  get asks(): Float64Array {
-    return this.blocks.asks;
+  get blockIdsToLocate(): Float64Array {
+    return this.blocks.blockIdsToLocate;
   }
 
   add(inode: Inode): void {

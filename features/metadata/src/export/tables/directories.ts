@@ -12,7 +12,7 @@ import {
 /** One row for each directory, with the usage of everything below it that the caller may list. */
 export class DirectoriesTable implements ExportTableBuilder {
   readonly columns: readonly Column[];
-  readonly asks = undefined;
+  readonly blockIdsToLocate = undefined;
   private readonly source: TableSource;
   private sums: CallerReadableUsage | undefined;
   private readonly entry: CommonInodeColumns;

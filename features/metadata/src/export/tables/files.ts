@@ -9,7 +9,7 @@ const DOT = 0x2e;
 /** One row for each file and symbolic link. */
 export class FilesTable implements ExportTableBuilder {
   readonly columns: readonly Column[];
-  readonly asks = undefined;
+  readonly blockIdsToLocate = undefined;
   private readonly source: TableSource;
   private readonly entry: CommonInodeColumns;
   private readonly extension = new DictionaryColumn(defineColumn('extension', 'word', true));

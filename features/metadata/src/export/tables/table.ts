@@ -23,8 +23,8 @@ export interface ExportTableBuilder {
   /** Adds the rows of the inode that the walk has reached. */
   add(inode: Inode): void;
   /** The ids of the blocks whose replica locations are needed before the columns can be written. */
-  readonly asks: Float64Array | undefined;
-  /** Supplies the replica locations of the blocks in `asks`. */
+  readonly blockIdsToLocate: Float64Array | undefined;
+  /** Supplies the replica locations of the blocks in `blockIdsToLocate`. */
   place(places: ReplicaLocations): void;
   clear(): void;
 }

@@ -37,7 +37,7 @@ export class ClusterStateWatcher {
   private sample: ConsoleLiveUpdates['sample'] = NO_SAMPLE;
   private growth: { readonly atMs: number; readonly found: UsedSpaceGrowth | undefined } | undefined;
   /** While there is no leader: whether each other member has responded, by its id. */
-  private answered: ReadonlyMap<number, boolean> = new Map();
+  private reachability: ReadonlyMap<number, boolean> = new Map();
 
   constructor(options: ClusterStateWatcherOptions) {
     this.options = options;
@@ -93,7 +93,7 @@ export class ClusterStateWatcher {
   private group(): DescribeGroupResponseProto {
     const group = this.options.group();
     if (group.leader !== 0) return group;
-    const members = group.members.map((each) => ({ ...each, reachable: this.answered.get(each.member.id) }));
+    const members = group.members.map((each) => ({ ...each, reachable: this.reachability.get(each.member.id) }));
     return { ...group, members };
   }
 
@@ -103,7 +103,7 @@ export class ClusterStateWatcher {
     const responses = requested.map(
       async ({ member }) => [member.id, await this.options.isResponsive(member.http)] as const,
     );
-    this.answered = new Map(await Promise.all(responses));
+    this.reachability = new Map(await Promise.all(responses));
   }
 
   private forecast({ nowMs, stats }: NamenodeStatusSnapshot): ClusterOverview['forecast'] {

@@ -129,11 +129,11 @@ export class DfsAdminClient {
     method: Name,
     request: MessageOf<DatanodeMethods[Name]['request']>,
   ): Promise<MessageOf<DatanodeMethods[Name]['response']>> {
-    return this.ask(protocols.clientDatanode, parseHostAndPort(address), method, request);
+    return this.callServer(protocols.clientDatanode, parseHostAndPort(address), method, request);
   }
 
   /** Calls the server at an address. Throws FailureError. */
-  async ask<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
+  async callServer<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     { host, port }: Address,
     method: Name,

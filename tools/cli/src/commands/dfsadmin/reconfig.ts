@@ -12,7 +12,7 @@ type NodeType = keyof typeof PROTOCOLS;
 
 /** The call to a node with its response as text, and the start of the message when it is refused. */
 interface Operation {
-  readonly ask: (admin: DfsAdminClient, type: NodeType, address: string) => Promise<string>;
+  readonly request: (admin: DfsAdminClient, type: NodeType, address: string) => Promise<string>;
   readonly refused: string;
   /** The start of the summary for all datanodes together. */
   readonly inBulk: string;
@@ -20,24 +20,29 @@ interface Operation {
 
 const OPERATIONS: Readonly<Record<string, Operation>> = {
   start: {
-    ask: async (admin, type, address) => {
-      await admin.ask(PROTOCOLS[type], parseHostAndPort(address), 'startReconfiguration', {});
+    request: async (admin, type, address) => {
+      await admin.callServer(PROTOCOLS[type], parseHostAndPort(address), 'startReconfiguration', {});
       return `Started reconfiguration task on node [${address}].\n`;
     },
     refused: 'reconfiguring',
     inBulk: 'Starting of reconfiguration task',
   },
   status: {
-    ask: async (admin, type, address) => {
-      const status = await admin.ask(PROTOCOLS[type], parseHostAndPort(address), 'getReconfigurationStatus', {});
+    request: async (admin, type, address) => {
+      const status = await admin.callServer(PROTOCOLS[type], parseHostAndPort(address), 'getReconfigurationStatus', {});
       return `Reconfiguring status for node [${address}]: ${formatReconfigStatus(status)}`;
     },
     refused: 'reloading configuration',
     inBulk: 'Retrieval of reconfiguration status',
   },
   properties: {
-    ask: async (admin, type, address) => {
-      const { name } = await admin.ask(PROTOCOLS[type], parseHostAndPort(address), 'listReconfigurableProperties', {});
+    request: async (admin, type, address) => {
+      const { name } = await admin.callServer(
+        PROTOCOLS[type],
+        parseHostAndPort(address),
+        'listReconfigurableProperties',
+        {},
+      );
       return `Node [${address}] Reconfigurable properties:\n${name.map((each) => `${each}\n`).join('')}`;
     },
     refused: 'reconfiguration',
@@ -75,14 +80,14 @@ export const reconfigSubcommand: DfsAdminSubcommand = {
 };
 
 async function one(
-  { ask, refused }: Operation,
+  { request, refused }: Operation,
   admin: DfsAdminClient,
   type: NodeType,
   address: string,
   terminal: Terminal,
 ): Promise<number> {
   try {
-    terminal.out(await ask(admin, type, address));
+    terminal.out(await request(admin, type, address));
     return 0;
   } catch (error) {
     if (!(error instanceof FailureError)) throw error;

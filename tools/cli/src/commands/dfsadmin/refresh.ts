@@ -38,28 +38,29 @@ export const refreshUserToGroupsMappingsSubcommand = refresh(
   '-refreshUserToGroupsMappings',
   "Clears the namenode's cache of user-to-group mappings.",
   'Refresh user to groups mapping',
-  (admin, { address }) => admin.ask(protocols.refreshUserMappings, address, 'refreshUserToGroupsMappings', {}),
+  (admin, { address }) => admin.callServer(protocols.refreshUserMappings, address, 'refreshUserToGroupsMappings', {}),
 );
 
 export const refreshSuperUserGroupsConfigurationSubcommand = refresh(
   '-refreshSuperUserGroupsConfiguration',
   'Reloads the proxy user (impersonation) rules.',
   'Refresh super user groups configuration',
-  (admin, { address }) => admin.ask(protocols.refreshUserMappings, address, 'refreshSuperUserGroupsConfiguration', {}),
+  (admin, { address }) =>
+    admin.callServer(protocols.refreshUserMappings, address, 'refreshSuperUserGroupsConfiguration', {}),
 );
 
 export const refreshServiceAclSubcommand = refresh(
   '-refreshServiceAcl',
   'Reloads hadoop-policy.xml. Requires hadoop.security.authorization.',
   'Refresh service acl',
-  (admin, { address }) => admin.ask(protocols.refreshAuthorizationPolicy, address, 'refreshServiceAcl', {}),
+  (admin, { address }) => admin.callServer(protocols.refreshAuthorizationPolicy, address, 'refreshServiceAcl', {}),
 );
 
 export const refreshCallQueueSubcommand = refresh(
   '-refreshCallQueue',
   "Reloads the weights, service users and other settings of the namenode's call queue.",
   'Refresh call queue',
-  (admin, { address }) => admin.ask(protocols.refreshCallQueue, address, 'refreshCallQueue', {}),
+  (admin, { address }) => admin.callServer(protocols.refreshCallQueue, address, 'refreshCallQueue', {}),
 );
 
 export const genericRefreshSubcommand: DfsAdminSubcommand = {
@@ -70,7 +71,7 @@ export const genericRefreshSubcommand: DfsAdminSubcommand = {
     let output = 'Failed to get response.\n\n';
     let code = EXIT_REFUSED;
     try {
-      const { responses } = await admin.ask(protocols.genericRefresh, parseHostAndPort(address), 'refresh', {
+      const { responses } = await admin.callServer(protocols.genericRefresh, parseHostAndPort(address), 'refresh', {
         identifier,
         args,
       });

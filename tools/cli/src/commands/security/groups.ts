@@ -25,7 +25,7 @@ async function groupsOf(admin: DfsAdminClient, user: string): Promise<readonly s
   for (;;) {
     const member = members.shift()!;
     try {
-      return (await admin.ask(protocols.getUserMappings, member.address, 'getGroupsForUser', { user })).groups;
+      return (await admin.callServer(protocols.getUserMappings, member.address, 'getGroupsForUser', { user })).groups;
     } catch (error) {
       if (members.length === 0) throw error;
     }

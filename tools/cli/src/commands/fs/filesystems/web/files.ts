@@ -101,7 +101,7 @@ export class WebHdfsShellFileSystem implements ShellFileSystem {
   }
 
   async checksum(path: string): Promise<FileChecksum | undefined> {
-    const response = await this.calls.fromDatanode('GETFILECHECKSUM', path, (url) => this.calls.askData('GET', url));
+    const response = await this.calls.fromDatanode('GETFILECHECKSUM', path, (url) => this.calls.fetchData('GET', url));
     const body = (await response.json()) as {
       readonly FileChecksum: { readonly algorithm: string; readonly bytes: string; readonly length: number };
     };
@@ -213,7 +213,7 @@ function modes(mode: number, umask: number): { readonly permission: string; read
 
 async function download(calls: WebHdfsTransport, url: URL): Promise<ByteSource> {
   const stop = new AbortController();
-  const response = await calls.askData('GET', url, { signal: stop.signal });
+  const response = await calls.fetchData('GET', url, { signal: stop.signal });
   return {
     async *[Symbol.asyncIterator]() {
       if (response.body === null) return;

@@ -18,7 +18,7 @@ async function readWithout(dead: readonly string[]): Promise<string> {
     },
   };
   const calls = new WebHdfsTransport({ namenodes: [{}], client } as unknown as WebHdfsTransportOptions);
-  return (await calls.fromDatanode('OPEN', '/f', (url) => calls.askData('GET', url))).text();
+  return (await calls.fromDatanode('OPEN', '/f', (url) => calls.fetchData('GET', url))).text();
 }
 
 test('a read goes to another datanode when one does not answer, and fails when none does', async () => {

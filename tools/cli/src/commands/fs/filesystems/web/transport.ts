@@ -70,7 +70,7 @@ export class WebHdfsTransport {
   }
 
   /** Sends a request to the address from `dataUrl`. */
-  askData(method: HttpMethod, url: URL, more: RequestInit = {}): Promise<Response> {
+  fetchData(method: HttpMethod, url: URL, more: RequestInit = {}): Promise<Response> {
     return checked(url, this.options.client.fetchWithoutLogin(url, { method, ...more }));
   }
 

@@ -12,7 +12,7 @@ export class WebHdfsUpload implements ByteSink {
   /** The piece that the connection has not taken yet. */
   private piece: Uint8Array | undefined;
   private isComplete = false;
-  private isAnswered = false;
+  private hasResponse = false;
   /** Wakes the side that waits for the other one. The writer waits only for a taken piece, the connection for a new one. */
   private wake: () => void = () => undefined;
 
@@ -22,8 +22,8 @@ export class WebHdfsUpload implements ByteSink {
     const headers = { 'content-type': 'application/octet-stream' };
     // Node.js requires `duplex: 'half'` for a streamed body.
     const request = { body, headers, signal: this.stop.signal, duplex: 'half' } as RequestInit;
-    this.pendingResponse = calls.askData(method, url, request).finally(() => {
-      this.isAnswered = true;
+    this.pendingResponse = calls.fetchData(method, url, request).finally(() => {
+      this.hasResponse = true;
       this.wake();
     });
     // The next write, or closing the file, throws the error.
@@ -34,8 +34,8 @@ export class WebHdfsUpload implements ByteSink {
     // Copies the piece, because the caller reuses its buffer and `slice` of a Buffer does not copy.
     this.piece = Buffer.from(chunk);
     this.wake();
-    while (this.piece !== undefined && !this.isAnswered) await this.change();
-    if (!this.isAnswered) return;
+    while (this.piece !== undefined && !this.hasResponse) await this.change();
+    if (!this.hasResponse) return;
     await this.pendingResponse;
     throw refusalError('IOException', 'the server responded before the upload was complete');
   }
