@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Installs and uses the package without a compiler, with the C and C++ libraries of RHEL 8: glibc 2.28, and those of GCC 8.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
-conda=$(dirname "$(from_conda glibc-2.28 sysroot_linux-64=2.28 libstdcxx-ng=8)")
+conda=$(dirname "$(from_conda rhel-8 sysroot_linux-64=2.28 libstdcxx-ng=8 libgcc-ng=8)")
 libraries=$conda/x86_64-conda-linux-gnu/sysroot/lib64
 make_prefix "$work/system" 22 sh
 mv "$work/system/bin/node" "$work/node"
