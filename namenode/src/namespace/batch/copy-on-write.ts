@@ -153,7 +153,7 @@ export class SnapshotCopyOnWrite {
       return newest !== undefined && newest.number >= number ? newest : undefined;
     }
     let newest = rowVersionForSnapshot(writer, key, number);
-    for (const other of leaving) {
+    for (const other of leaving.keys()) {
       if (other > (newest?.number ?? number)) newest = rowVersionForSnapshot(writer, key, other) ?? newest;
     }
     return newest;

@@ -26,7 +26,7 @@ export interface Snapshot {
 export const MAX_SNAPSHOTS = 2 ** 28 - 1;
 /** The key of the row with the highest snapshot number issued. Each new snapshot changes it. */
 const COUNTER = 0;
-/** The value of rows that only have to exist. In the row of a snapshot, it means that the snapshot was deleted. */
+/** The value of rows that only have to exist. */
 const MARK = Uint8Array.of(1);
 
 /** The existing snapshots, and the snapshottable directories. */
@@ -35,8 +35,8 @@ export class SnapshotManager {
   last = 0;
   /** Changes when the snapshots that see an inode may have changed. */
   epoch = 0;
-  /** Deleted snapshots whose rows the purge still has to remove. */
-  readonly deleted = new Set<number>();
+  /** Deleted snapshots whose rows the purge still has to remove: their numbers, and the ids of their directories. */
+  readonly deleted = new Map<number, number>();
   /** All snapshots, sorted by number, and therefore also by `lastInodeId`. */
   private readonly all: Snapshot[] = [];
   private readonly byRoot = new Map<number, Snapshot[]>();
@@ -115,8 +115,11 @@ export class SnapshotManager {
       const number = Buffer.from(key).readUInt32BE(1);
       reader.reset(value);
       if (number === COUNTER) this.last = reader.uint32();
-      else if (value.length === MARK.length) this.deleted.add(number);
-      else this.insert(decodeSnapshot(reader, number));
+      else {
+        const root = reader.varint64();
+        if (reader.remaining === 0) this.deleted.set(number, root);
+        else this.insert(decodeSnapshot(reader, number, root));
+      }
       return true;
     });
   }
@@ -171,8 +174,10 @@ export class SnapshotManager {
     const some = this.byRoot.get(snapshot.root) as Snapshot[];
     some.splice(some.indexOf(snapshot), 1);
     this.all.splice(this.all.indexOf(snapshot), 1);
-    this.deleted.add(snapshot.number);
-    writer.put(keys.small(TablePrefix.SNAPSHOTS, snapshot.number), MARK);
+    this.deleted.set(snapshot.number, snapshot.root);
+    const row = new ByteWriter(8);
+    row.varint64(snapshot.root);
+    writer.put(keys.small(TablePrefix.SNAPSHOTS, snapshot.number), row.written());
   }
 
   /** Removes the record of a deleted snapshot, after the purge has removed all its preserved rows. */
@@ -205,8 +210,7 @@ function encodeSnapshot({ root, name, lastInodeId, capturesOpenFiles, row }: Sna
   return writer.copy();
 }
 
-function decodeSnapshot(reader: ByteReader, number: number): Snapshot {
-  const root = reader.varint64();
+function decodeSnapshot(reader: ByteReader, number: number, root: number): Snapshot {
   const name = reader.utf8(reader.varint32());
   const lastInodeId = reader.int64();
   const capturesOpenFiles = reader.uint8() === 1;

@@ -190,12 +190,16 @@ function checkKeptXAttrs(
   { path, maxKeptXAttrBytes }: CreateSnapshotCommand,
 ): Refusal | undefined {
   if (caller.superuser || maxKeptXAttrBytes === undefined) return undefined;
-  const bytes = keptXAttrBytes(view.writer, new Set(view.tree.snapshots.of(root).map(({ number }) => number)));
+  const { snapshots } = view.tree;
+  const numbers = new Set(snapshots.of(root).map(({ number }) => number));
+  // The purge may pass the rows of a deleted snapshot to an older one, and a user can add rows faster than it removes them.
+  for (const [number, directory] of snapshots.deleted) if (directory === root) numbers.add(number);
+  const bytes = keptXAttrBytes(view.writer, numbers);
   if (bytes <= maxKeptXAttrBytes) return undefined;
   return failure(
     'SnapshotException',
     `Failed to create snapshot: the snapshots of ${path} keep ${bytes} bytes of old extended attributes and ` +
-      `rfs.namenode.snapshot.xattrs.max-bytes is ${maxKeptXAttrBytes}. Delete older snapshots first`,
+      `rfs.namenode.snapshot.xattrs.max-bytes is ${maxKeptXAttrBytes}. Delete older snapshots, and wait until they are purged`,
   );
 }
 

@@ -35,7 +35,7 @@ export function purgeDeletedSnapshotRows(view: NamespaceBatchView, limit: number
   while (left > 0 && snapshots.deleted.size > 0) {
     // Newest first: the row that names the quota owner of a deleted directory must outlive the entries of that
     // directory.
-    const number = maxOf(snapshots.deleted);
+    const number = maxOf(snapshots.deleted.keys());
     const rows = keptFor(view, number, left);
     for (const key of rows) {
       const kept = oldestRowVersion(view.writer, key, number, number) as SnapshotRowVersion;

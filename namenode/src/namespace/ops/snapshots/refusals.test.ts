@@ -59,3 +59,30 @@ test('a user gets no snapshot while those of the directory keep too many old ext
     'an older snapshot has inherited the attributes of the deleted entry',
   );
 });
+
+test('the extended attributes of a deleted snapshot count for its directory until they are purged', () => {
+  const harness = NamespaceHarness.made();
+  const snapshot = (path: string, name: string) =>
+    harness.outcome('alice', CommandKind.CREATE_SNAPSHOT, { path, name, maxKeptXAttrBytes: 1500 });
+  for (const path of ['/d', '/other']) {
+    harness.run('root', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true });
+    harness.run('root', CommandKind.SET_OWNER, { path, owner: 'alice' });
+    harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path });
+  }
+  // The deletion itself purges only the first rows.
+  const paths = Array.from({ length: 200 }, (_, index) => `/d/${index}`);
+  const xattr = { namespace: 0, name: 'x', value: new Uint8Array(16_000), flags: 3, limit: 32 };
+  for (const path of paths) {
+    harness.run('alice', CommandKind.MKDIRS, { path, mode: 0o777, createParent: true });
+    harness.run('alice', CommandKind.SET_XATTR, { ...xattr, path });
+  }
+  snapshot('/d', 's');
+  for (const path of paths) harness.run('alice', CommandKind.SET_XATTR, { ...xattr, path });
+  harness.run('alice', CommandKind.DELETE_SNAPSHOT, { path: '/d', name: 's' });
+  assert.equal(snapshot('/d', 't'), 'SnapshotException');
+  harness.restart();
+  assert.equal(snapshot('/d', 't'), 'SnapshotException');
+  assert.equal(snapshot('/other', 't'), '/other/.snapshot/t');
+  while (harness.run('root', CommandKind.PURGE, { limit: 1000 }) !== 0);
+  assert.equal(snapshot('/d', 't'), '/d/.snapshot/t');
+});

@@ -76,11 +76,12 @@ export class ModelSnapshots {
   }
 
   /**
-   * The purge determines when the attributes of deleted inodes and snapshots begin to count. So unless a snapshot certainly
-   * keeps some, both outcomes are right for a directory with snapshots.
+   * The purge determines when the attributes of deleted inodes begin to count, and when those of deleted snapshots stop. So
+   * unless a snapshot certainly keeps some, both outcomes are right for a directory that has or had snapshots.
    */
   private hasKeptXAttrs(top: ModelInode, actual: string): boolean {
-    return this.roots.get(top)!.some((each) => this.keepsXAttrs.get(each) || actual === REFUSED_OUTCOME);
+    if (actual === REFUSED_OUTCOME) return [...this.keepsXAttrs.keys()].some((each) => each.top.id === top.id);
+    return this.roots.get(top)!.some((each) => this.keepsXAttrs.get(each));
   }
 
   /** The content of a snapshot. */
