@@ -13,3 +13,11 @@ test('a stream is complete only at the end of a message, however it is split', (
     }
   }
 });
+
+test('only the first byte of a prefix marks a message as compressed', () => {
+  const boundaries = new MessageBoundaries();
+  boundaries.advance(Uint8Array.of(0, 0, 0, 0, 1, 1));
+  assert.equal(boundaries.hasCompressedMessage, false);
+  boundaries.advance(Uint8Array.of(1, 0, 0, 0, 1, 7, 0, 0, 0, 0, 0));
+  assert.equal(boundaries.hasCompressedMessage, true);
+});

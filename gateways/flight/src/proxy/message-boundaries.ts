@@ -6,6 +6,8 @@ const PREFIX_BYTES = 5;
  * message, so a worker would publish an upload that lacks it.
  */
 export class MessageBoundaries {
+  /** Whether a message so far was marked as compressed. */
+  hasCompressedMessage = false;
   private readonly prefix = Buffer.alloc(PREFIX_BYTES);
   private prefixBytes = 0;
   private missingBodyBytes = 0;
@@ -20,6 +22,7 @@ export class MessageBoundaries {
     while (at < chunk.length) {
       this.prefix[this.prefixBytes] = chunk[at++]!;
       this.prefixBytes = (this.prefixBytes + 1) % PREFIX_BYTES;
+      this.hasCompressedMessage ||= this.prefix[0] !== 0;
       if (this.prefixBytes === 0) at += this.prefix.readUInt32BE(1);
     }
     this.missingBodyBytes = at - chunk.length;

@@ -127,7 +127,10 @@ class ProxiedCall implements QueuedRequest<WorkerProcess> {
     stream.on('data', onProgress).pipe(client, { end: false });
     // A cancelled or truncated upload must not look complete.
     const boundaries = new MessageBoundaries();
-    client.on('data', (chunk: Buffer) => boundaries.advance(chunk));
+    client.on('data', (chunk: Buffer) => {
+      boundaries.advance(chunk);
+      if (boundaries.hasCompressedMessage) this.fail(GrpcStatus.UNIMPLEMENTED, 'Compressed messages are not supported');
+    });
     client.on('data', onProgress).pipe(stream, { end: false });
     const onSent = (): void => {
       if (client.aborted || client.closed) return;
