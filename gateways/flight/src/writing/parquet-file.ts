@@ -13,6 +13,7 @@ const MAX_FILE_BYTES = 2 ** 32;
 /** The pieces of a Parquet file with these messages, compressed with Snappy as Spark does. */
 export async function* encodeParquetFile(
   messages: AsyncIterable<IncomingArrowMessage>,
+  maxFileBytes = MAX_FILE_BYTES,
 ): AsyncGenerator<Uint8Array, void> {
   const properties = new WriterPropertiesBuilder()
     .setCompression(Compression.SNAPPY)
@@ -32,7 +33,7 @@ export async function* encodeParquetFile(
     let fileBytes = 0;
     for await (const chunk of guard.iterate(stream as unknown as AsyncIterable<Uint8Array>)) {
       fileBytes += chunk.length;
-      if (fileBytes > MAX_FILE_BYTES)
+      if (fileBytes > maxFileBytes)
         throw unsupportedRequestRefusal('A Parquet file is limited to 4 GiB. Write several files, or an Arrow file');
       yield chunk;
     }

@@ -7,7 +7,9 @@ import { readIpcMessages } from '../arrow/index.js';
 import { MemoryByteSource } from '../byte-source.js';
 import type { FlightData } from '../generated/flight.js';
 import { InMemoryDfsClient } from '../tables/in-memory-dfs-client.fixture.js';
+import { readIncomingMessages } from './incoming-messages.js';
 import { writeUploadedTable } from './index.js';
+import { encodeParquetFile } from './parquet-file.js';
 
 const TABLE = tableOf(['a', 'b', 'a', null], 'x');
 
@@ -64,6 +66,19 @@ test('only a Parquet file can have a new dictionary for a later record batch', a
     rows.map((row) => (row as { kind: unknown }).kind),
     ['a', 'b', 'a', null, 'c', 'd', 'd', 'c'],
   );
+});
+
+test('a Parquet file above the size limit is refused', async () => {
+  const sizeOf = async (maxFileBytes?: number): Promise<number> => {
+    const messages = sent('/t.parquet', TABLE);
+    const incoming = readIncomingMessages((await messages.next()).value!, messages);
+    let bytes = 0;
+    for await (const chunk of encodeParquetFile(incoming, maxFileBytes)) bytes += chunk.length;
+    return bytes;
+  };
+  const bytes = await sizeOf();
+  assert.equal(await sizeOf(bytes), bytes);
+  await assert.rejects(sizeOf(bytes - 1), { name: 'FlightRefusal', message: /limited to 4 GiB/ });
 });
 
 test('an upload that is not a valid table is refused', async () => {
