@@ -14,6 +14,15 @@ const defaultAgents: { http?: Agent; https?: Agent } = {};
 
 /** `request` of node:http or node:https, on a connection of this layer. An `agent` must come from {@link httpsAgent}. */
 export function httpRequest(url: URL, options: RequestOptions): ClientRequest {
+  const request = createRequest(url, options);
+  // After the status 101, Node.js would end the request with neither a response nor an error.
+  return request.once('upgrade', (_response, socket) => {
+    socket.destroy();
+    request.emit('error', new Error('the server has switched to another protocol'));
+  });
+}
+
+function createRequest(url: URL, options: RequestOptions): ClientRequest {
   if (url.protocol === 'https:') {
     defaultAgents.https ??= httpsAgent({});
     return https().request(url, { ...options, agent: options.agent ?? defaultAgents.https });
