@@ -30,6 +30,8 @@ const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['Spark reads 1,000 partitions', 'cluster/jobs', 'Spark read'],
     ['TestDFSIO writes', 'cluster/jobs', 'TestDFSIO write'],
     ['TestDFSIO reads', 'cluster/jobs', 'TestDFSIO read'],
+    ['Writing one large file', 'data/native-io', 'write'],
+    ['Reading one large file', 'data/native-io', 'read'],
     ['Writes of 4 KB files', 'data/small-files', 'write'],
     ['Reads of 4 KB files', 'data/small-files', 'read'],
     ['File status', 'metadata/metadata', 'getFileInfo'],

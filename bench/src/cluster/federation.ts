@@ -29,7 +29,7 @@ import {
   startApacheRouter,
   withScratchDirectory,
 } from '../peers/index.js';
-import { markdownTable } from '../report/index.js';
+import { Comparison } from '../report/index.js';
 
 /**
  * What does a federation cost? First two nameservices, each on a core and each with its own clients, take turns with a single
@@ -136,10 +136,9 @@ function usedMs(daemons: readonly QuorumDaemon[]): number {
 
 /** The sides take turns, so that other work on the machine disturbs both alike. The first turn only warms up. */
 async function compare(names: readonly [string, string], sides: readonly [Side, Side], count: number): Promise<void> {
-  const rows = [['', `${names[0]} /s`, 'CPU µs', `${names[1]} /s`, 'CPU µs', 'speedup by CPU time']];
+  const [rates, costs] = [new Comparison('ops/s', names), new Comparison('CPU time per operation, µs', names)];
   const perTurn = Math.floor(count / TURNS);
   for (const [name, operation] of Object.entries(OPERATIONS)) {
-    const sums = sides.map(() => ({ calls: 0, tookMs: 0, cpuMs: 0 }));
     for (let turn = 0; turn <= TURNS; turn++) {
       for (const [at, { clients, daemons }] of sides.entries()) {
         const beforeMs = usedMs(daemons);
@@ -147,24 +146,16 @@ async function compare(names: readonly [string, string], sides: readonly [Side, 
           const { make, check } = operation(top);
           return load.run({ count: perTurn, make: (index) => make(turn * perTurn + index), check });
         });
-        const rates = (await Promise.all(runs)).map(({ perSecond }) => perSecond);
+        const slowestRate = Math.min(...(await Promise.all(runs)).map(({ perSecond }) => perSecond));
         // What the store writes later belongs to this side.
         await sleep(300);
-        const sum = sums[at] as (typeof sums)[number];
         if (turn === 0) continue;
-        sum.calls += perTurn * clients.length;
-        sum.tookMs += (1000 * perTurn) / rates.reduce((a, b) => Math.min(a, b));
-        sum.cpuMs += usedMs(daemons) - beforeMs;
+        rates.record(name, names[at]!, [slowestRate * clients.length]);
+        costs.record(name, names[at]!, [(1000 * (usedMs(daemons) - beforeMs)) / (perTurn * clients.length)]);
       }
     }
-    const [first, second] = sums.map((sum) => (1000 * sum.cpuMs) / sum.calls) as [number, number];
-    const figures = sums.flatMap((sum) => [
-      ((1000 * sum.calls) / sum.tookMs).toFixed(0),
-      ((1000 * sum.cpuMs) / sum.calls).toFixed(1),
-    ]);
-    rows.push([name, ...figures, (first / second).toFixed(2)]);
   }
-  process.stdout.write(markdownTable(rows));
+  process.stdout.write(rates.toMarkdown() + costs.toMarkdown());
 }
 
 async function makeFiles(load: RpcLoadGenerator, path: (index: number) => string, count: number): Promise<void> {

@@ -5,7 +5,7 @@ import { startFakeDatanodes } from '../fake-datanodes/index.js';
 import { RpcLoadGenerator } from '../load/index.js';
 import { createBenchDirectory, FileTree } from '../operations/index.js';
 import { cpuMs, NamenodeProcess, SERVER_AND_LOAD_CORES, startPostgres, withScratchDirectory } from '../peers/index.js';
-import { markdownTable } from '../report/index.js';
+import { Comparison } from '../report/index.js';
 
 /**
  * What does a remote store cost? A namenode on it takes turns with one on LMDB, and the working set is in the cache. `--store` is
@@ -15,6 +15,7 @@ import { markdownTable } from '../report/index.js';
 const { values } = parseArgs({ options: { store: { type: 'string' }, count: { type: 'string', default: '60000' } } });
 const USER = 'bench';
 const REPLICAS = 3;
+const STORES = ['LMDB', 'remote'];
 const LOCAL = { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min-block-size': '16' };
 
 if (values.store !== undefined) await besideLmdb(values.store, Number(values.count));
@@ -38,22 +39,19 @@ async function prepare(properties: Record<string, string>, count: number) {
 
 async function besideLmdb(store: string, count: number): Promise<void> {
   const sides = [await prepare(LOCAL, count), await prepare({ ...LOCAL, 'rfs.store': store }, count)];
-  const rows = [['', 'LMDB /s', 'CPU µs', 'remote /s', 'CPU µs', 'speedup', 'by CPU time']];
+  const [rates, costs] = [new Comparison('ops/s', STORES), new Comparison('CPU time per operation, µs', STORES)];
   for (const name of sides[0]!.operations.keys()) {
-    const figures: number[] = [];
-    for (const { namenode, load, operations } of sides) {
+    for (const [at, { namenode, load, operations }] of sides.entries()) {
       const { warmUp, measured } = operations.get(name)!;
       await load.run(warmUp);
       const beforeMs = cpuMs(namenode.pid);
       const { perSecond } = await load.run(measured);
       await namenode.checkpointed();
-      figures.push(perSecond, ((cpuMs(namenode.pid) - beforeMs) * 1000) / measured.count);
+      rates.record(name, STORES[at]!, [perSecond]);
+      costs.record(name, STORES[at]!, [((cpuMs(namenode.pid) - beforeMs) * 1000) / measured.count]);
     }
-    const [localRate, localCpu, rate, cpu] = figures as [number, number, number, number];
-    const ratios = [rate / localRate, localCpu / cpu];
-    rows.push([name, ...figures.map((each) => each.toFixed(0)), ...ratios.map((each) => each.toFixed(2))]);
   }
-  process.stdout.write(markdownTable(rows));
+  process.stdout.write(rates.toMarkdown() + costs.toMarkdown());
   for (const { namenode, load, datanodes } of sides) {
     for (const datanode of datanodes) datanode.stop();
     load.close();

@@ -14,7 +14,7 @@ import {
   withAllSystemsRunning,
   withScratchDirectory,
 } from '../peers/index.js';
-import { markdownTable, median } from '../report/index.js';
+import { Comparison } from '../report/index.js';
 
 /**
  * How long does a round of the mirror take, beside DistCp with `-diff`? Both get the same changes, and both are timed as commands,
@@ -32,6 +32,7 @@ const { values } = parseArgs({
 const STREAMS = 16;
 const CONTENT = systemRandom().bytes(Number(values.kilobytes) * 1024);
 const DISTCP = 'org.apache.hadoop:hadoop-distcp:3.4.1';
+const [DISTCP_TITLE, MIRROR_TITLE] = ['DistCp -diff', 'rfs mirror'];
 const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-clients'), 'jars');
 
 await runProgram('mvn', ['-q', '-B', 'dependency:copy', `-Dartifact=${DISTCP}`, `-DoutputDirectory=${JARS}`]);
@@ -42,21 +43,19 @@ const choice = {
   properties: { 'dfs.replication': '1' },
   cores: SERVER_AND_LOAD_CORES,
 };
-const rows = await withScratchDirectory('mirror', (scratch) =>
+const comparison = new Comparison(`${values.files} changed files, s`, [DISTCP_TITLE, MIRROR_TITLE]);
+await withScratchDirectory('mirror', (scratch) =>
   withAllSystemsRunning(choice, async (peers) => {
-    const measured = [[`${values.files} changed files`, 'DistCp -diff, s', 'rfs mirror, s', 'speedup']];
     for (const names of directions) {
       const [from, to] = names.map((name) => peers.find((peer) => peer.name === name)!);
-      const [distCp, mirror] = await measure(from!, to!, scratch);
-      measured.push([names.join(' to '), distCp.toFixed(1), mirror.toFixed(1), (distCp / mirror).toFixed(2)]);
+      await measure(from!, to!, scratch);
     }
-    return measured;
   }),
 );
-process.stdout.write(markdownTable(rows));
+process.stdout.write(comparison.toMarkdown());
 
-/** The medians of DistCp and of the mirror, in seconds. */
-async function measure(from: BenchmarkedSystem, to: BenchmarkedSystem, scratch: string): Promise<[number, number]> {
+/** Records the rounds of one direction. */
+async function measure(from: BenchmarkedSystem, to: BenchmarkedSystem, scratch: string): Promise<void> {
   const [source, target] = [clientOf(from), clientOf(to)];
   const root = `/${from.name}-${to.name}`;
   const original = `hdfs://${from.rpc}${root}/source`;
@@ -87,19 +86,20 @@ async function measure(from: BenchmarkedSystem, to: BenchmarkedSystem, scratch: 
     await distCp();
     await target.snapshots.allow(`${root}/distcp`);
     await source.snapshots.create(`${root}/source`, 's0');
-    const seconds: [number[], number[]] = [[], []];
+    const row = `${from.name} to ${to.name}`;
     for (let round = 1; round <= Number(values.rounds); round++) {
       await target.snapshots.create(`${root}/distcp`, `s${round - 1}`);
       await change(source, `${root}/source`, round);
       await source.snapshots.create(`${root}/source`, `s${round}`);
-      seconds[0].push(await timed(() => distCp('-append', '-diff', `s${round - 1}`, `s${round}`)));
-      seconds[1].push(await timed(() => mirror('--once')));
+      comparison.record(row, DISTCP_TITLE, [
+        await timed(() => distCp('-append', '-diff', `s${round - 1}`, `s${round}`)),
+      ]);
+      comparison.record(row, MIRROR_TITLE, [await timed(() => mirror('--once'))]);
     }
     await mirror('verify');
     if ((await bytesBelow(target, `${root}/distcp`)) !== (await bytesBelow(target, `${root}/mirror`))) {
       throw new Error('the copies of DistCp and of the mirror differ');
     }
-    return [median(seconds[0]), median(seconds[1])];
   } finally {
     source.close();
     target.close();
