@@ -1,7 +1,7 @@
 import { userInfo } from 'node:os';
 import { isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import type { HdfsFileStatusProto } from '@rfs/protocol/messages';
+import { type FsPermissionProto, type HdfsFileStatusProto, permissionWithFlags } from '@rfs/protocol/messages';
 import { callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 import { type DifferentialCall, SUPERUSER_PLACEHOLDER } from './steps.js';
 
@@ -12,13 +12,15 @@ const SET_TIMES_END = 1_000_000;
 export class ComparedNamenode {
   private readonly host: string;
   private readonly port: number;
+  private readonly isApache: boolean;
   private readonly clients = new Map<string, ReconnectingRpcClient>();
 
   /** `rpc` is host:port. */
-  constructor(rpc: string) {
+  constructor(rpc: string, system: 'rfs' | 'apache') {
     const [host, port] = rpc.split(':') as [string, string];
     this.host = host;
     this.port = Number(port);
+    this.isApache = system === 'apache';
   }
 
   /**
@@ -28,7 +30,7 @@ export class ComparedNamenode {
   async answer(step: DifferentialCall, root: string): Promise<string> {
     const request = replaceTexts(step.request, (text) => text.replaceAll('@', root));
     const reply = await callAsync(this.client(step.user), protocols.client, step.name, request as never);
-    const text = isFailure(reply) ? `${reply.code}: ${reply.message.split('\n')[0]}` : comparable(reply);
+    const text = isFailure(reply) ? `${reply.code}: ${reply.message.split('\n')[0]}` : comparable(reply, this.isApache);
     return text.replaceAll(root, '@');
   }
 
@@ -70,11 +72,14 @@ function byName(a: HdfsFileStatusProto, b: HdfsFileStatusProto): number {
 }
 
 /** An answer as JSON, without ids and without the times at which something happened. */
-function comparable(reply: object): string {
-  return JSON.stringify(reply, (name, value: unknown) => {
+function comparable(reply: object, isApache: boolean): string {
+  return JSON.stringify(reply, function (this: { flags?: number }, name, value: unknown) {
     // Ids differ between clusters, and Hadoop's client ignores the fields that only rfs sends.
     if (/^fileId$|^rfs[A-Z]|^dirId$|^parentFullPath$|^snapshotID$/.test(name)) return undefined;
     if (/[tT]ime$/.test(name) && typeof value === 'number') return value > SET_TIMES_END ? 'now' : value;
+    // rfs must also have the flags in the permission, for Hadoop 2's clients. Apache Hadoop 3 omits them there.
+    if (isApache && name === 'permission' && value !== undefined)
+      return { perm: permissionWithFlags((value as FsPermissionProto).perm, this.flags ?? 0) };
     if (name === 'partialListing') return [...(value as HdfsFileStatusProto[])].sort(byName);
     return value instanceof Uint8Array ? Buffer.from(value).toString('latin1') : value;
   });

@@ -28,8 +28,8 @@ if (values.rpc === undefined || values.beside === undefined) {
 /** How many runs go on at the same time, each in its own directory. */
 const BESIDE_EACH_OTHER = 8;
 
-const ours = new ComparedNamenode(values.rpc);
-const theirs = new ComparedNamenode(values.beside);
+const ours = new ComparedNamenode(values.rpc, 'rfs');
+const theirs = new ComparedNamenode(values.beside, 'apache');
 const comparison = new DifferentialTester(ours, theirs, `/run-${values.seed}-${process.pid}`);
 const left = new RegExp(values.without);
 const anySteps = fc.array(
