@@ -220,6 +220,16 @@ export class Datanode {
     return this.storages.some((each) => each.contentsStale && !each.isUnverified && each.health !== 'FAILED');
   }
 
+  /**
+   * True for an Apache datanode that has reported a storage since its registration, but too early for this leader. It
+   * ignores a request for a report, and sends the next one after up to six hours, or when it has registered again
+   * (BPServiceActor.reRegister).
+   */
+  get mustRegisterToReport(): boolean {
+    if (this.registration.release !== undefined) return false;
+    return this.storages.some((each) => each.contentsStale && each.reportCount > 0 && each.heartbeatSinceTakeover);
+  }
+
   /** True when it is time for the full report that has the replicas of unknown blocks deleted. */
   owesSecondReport(nowMs: number): boolean {
     return (

@@ -127,6 +127,11 @@ export class DatanodeAdminManager {
     return this.deps.status.populating && leaves(datanode) && datanode.leavingServiceStatus?.isReleased === true;
   }
 
+  /** True if the last pass has found a datanode that cannot leave service yet. */
+  get isWaiting(): boolean {
+    return Number.isFinite(this.nextPassMs);
+  }
+
   /** Checks up to four times `budget` blocks. Returns the remaining budget. */
   step(budget: number): number {
     const { status, map } = this.deps;

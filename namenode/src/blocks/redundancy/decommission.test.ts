@@ -195,6 +195,27 @@ test('replicas that the previous leader may have deleted only count after they a
   assert.equal(cluster.blocks.liveReplicas(1 as BlockId), 1, 'it was copied');
 });
 
+test("after a failover, Apache's datanodes register again if their reports are needed for a decommissioning", () => {
+  const cluster = new BlockManagerHarness().start(3);
+  cluster.register(2, { release: '1.0.0' });
+  cluster.lead();
+  cluster.write(1, 1, 0, 1);
+  const mustRegister = (i: number): boolean => cluster.heartbeat(i).some(({ kind }) => kind === 'register');
+  for (const isLeader of [false, true]) cluster.blocks.setLeader(isLeader, cluster.nowMs);
+  cluster.settle();
+  assert.equal(mustRegister(1), false, 'the regular report is early enough for deletions');
+  leave(cluster, 0);
+  cluster.settle();
+  assert.deepEqual([1, 2].map(mustRegister), [true, false]);
+  cluster.register(1);
+  assert.equal(mustRegister(1), false, 'its report is on the way');
+  cluster.fullReport(1, [{ id: 1, ...BLOCK }]);
+  cluster.settle();
+  assert.equal(mustRegister(1), false);
+  rounds(cluster, 40);
+  assert.deepEqual(states(cluster, 0), ['DECOMMISSIONED']);
+});
+
 test('a decommissioning scan notices, before it ends, the loss of a replica of a block that it has already checked', () => {
   const cluster = new BlockManagerHarness().start(6).lead();
   for (let id = 1; id <= 20; id++) cluster.write(id, 4, 0, 1, 2, 3);

@@ -193,7 +193,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
       keys,
       softwareVersion: '3.4.1',
       rfsPulls: this.pulls.isEnabled,
-      rfsRelease: 'simulated',
+      rfsRelease: this.pulls.isEnabled ? 'simulated' : undefined,
       rfsFederates: true,
       rfsGuardsGroups: true,
     };
