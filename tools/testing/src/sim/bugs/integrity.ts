@@ -19,7 +19,7 @@ export function skipDigestComparisonBug({ running }: SimMember): void {
 
 /** Keeps serving and leading with a state that it knows to be damaged. */
 export function serveDamagedStateBug({ running }: SimMember): void {
-  (running as VolatileMemberState).replicator.withdraw = () => {};
+  Object.defineProperty((running as VolatileMemberState).replicator, 'isWithdrawn', { value: false });
 }
 
 /** Takes a broken last write for one that was never acknowledged, and votes at once. */

@@ -420,6 +420,8 @@ export class SimCluster implements SimWorld {
     const { running } = member;
     if (running?.server === undefined || running.process.isPaused) return;
     this.blockChecker.checkKnown(running.server);
+    // A member that cannot apply because of damage serves no reads, and its data in memory may be incomplete.
+    if (running.replicator.loop.damage !== undefined) return;
     const { server } = running;
     server.services.machine.misses.orMiss(() => this.eventChecker.follow(server));
   }
