@@ -8,7 +8,7 @@ import { destroyOnDeadPeer } from '@rfs/base/network';
 import { type CallAuthenticator, type CallerAuthSettings, callerOf } from '../authentication/index.js';
 import { invalidRequestRefusal, toGrpcStatus } from '../errors.js';
 import { ProxyHttp2Server } from './http2-server.js';
-import { MessageBoundaries } from './message-boundaries.js';
+import { MessagePrefixScanner } from './message-prefix-scanner.js';
 import { beginResponse, endResponse, statusTrailers } from './response.js';
 import { type QueuedRequest, WorkerPool } from './worker-pool.js';
 import { OUT_OF_MEMORY_SIGNAL, WORKER_RSS_TRAILER, type WorkerOptions, WorkerProcess } from './worker-process.js';
@@ -126,15 +126,15 @@ class ProxiedCall implements QueuedRequest<WorkerProcess> {
     stream.once('end', onEnd).once('close', () => stream.readableEnded || onEnd());
     stream.on('data', onProgress).pipe(client, { end: false });
     // A cancelled or truncated upload must not look complete.
-    const boundaries = new MessageBoundaries();
+    const scanner = new MessagePrefixScanner();
     client.on('data', (chunk: Buffer) => {
-      boundaries.advance(chunk);
-      if (boundaries.hasCompressedMessage) this.fail(GrpcStatus.UNIMPLEMENTED, 'Compressed messages are not supported');
+      scanner.advance(chunk);
+      if (scanner.hasCompressedMessage) this.fail(GrpcStatus.UNIMPLEMENTED, 'Compressed messages are not supported');
     });
     client.on('data', onProgress).pipe(stream, { end: false });
     const onSent = (): void => {
       if (client.aborted || client.closed) return;
-      if (boundaries.isWithinMessage) this.fail(GrpcStatus.INVALID_ARGUMENT, 'The request ends within a message');
+      if (scanner.isWithinMessage) this.fail(GrpcStatus.INVALID_ARGUMENT, 'The request ends within a message');
       else stream.end();
     };
     // A call without messages may have ended while it waited.

@@ -2,10 +2,10 @@
 const PREFIX_BYTES = 5;
 
 /**
- * Follows the boundaries of the gRPC messages in a stream, without keeping them. `@grpc/grpc-js` ignores an incomplete last
+ * Reads the prefixes of the gRPC messages in a stream, and skips their bodies. `@grpc/grpc-js` ignores an incomplete last
  * message, so a worker would publish an upload that lacks it.
  */
-export class MessageBoundaries {
+export class MessagePrefixScanner {
   /** Whether a message so far was marked as compressed. */
   hasCompressedMessage = false;
   private readonly prefix = Buffer.alloc(PREFIX_BYTES);
