@@ -52,6 +52,7 @@ export class BalancerBlocksService {
     // Refuse until the datanode has reported its blocks: the balancer would take an empty listing to mean that no
     // replica is misplaced.
     if (request.rfsMisplaced && datanode.storages.some((each) => each.contentsStale && each.replicaCount > 0)) {
+      datanode.expediteReport();
       const text = `Datanode ${datanode.name} has not confirmed its blocks since it restarted or the leader changed. Try again later`;
       sink.fail(failure('IOException', text));
       return;

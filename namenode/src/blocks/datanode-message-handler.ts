@@ -83,12 +83,11 @@ export class DatanodeMessageHandler {
 
   /**
    * Handles a heartbeat. `ip` is the socket's remote address. A datanode that is unknown, dead or has moved is told to
-   * register. So is an Apache datanode whose report is needed to take another one out of service. A datanode whose
-   * storages cannot be accepted counts as dead, and the response has the reason.
+   * register. So is an Apache datanode whose report is awaited. A datanode whose storages cannot be accepted counts as
+   * dead, and the response has the reason.
    */
   heartbeat(uuid: string, ip: string, xferPort: number, report: HeartbeatReport, nowMs: number): HeartbeatResult {
-    const { setTime, datanodes, dispatcher, status, parity, reports, leases, safeMode, tasks, map, adminManager } =
-      this.deps;
+    const { setTime, datanodes, dispatcher, status, parity, reports, leases, safeMode, tasks, map } = this.deps;
     setTime(nowMs);
     const datanode = datanodes.get(uuid);
     if (datanode === undefined || !datanodes.isRegistered(uuid, ip, xferPort)) return REGISTER;
@@ -104,12 +103,12 @@ export class DatanodeMessageHandler {
     if (report.repairs !== undefined) tasks.processStatus(datanode, report.repairs);
     if (report.parity !== undefined && status.leader) parity.reported(datanode, report.parity, nowMs);
     map.changes.flush();
-    const isLeader = status.leader && report.withholdCommands !== true;
-    if (isLeader && adminManager.isWaiting && datanode.mustRegisterToReport) return REGISTER;
+    if (datanode.mustRegister) return REGISTER;
     const mayReport = report.requestFullReportLease && !reports.isFull;
     const fullReportLeaseId = mayReport ? leases.request(datanode, nowMs) : 0;
     // While the map is rebuilt, a full queue stays full.
     const retries = report.requestFullReportLease && fullReportLeaseId === 0 && (mayReport || !status.rebuilding);
+    const isLeader = status.leader && report.withholdCommands !== true;
     const acceptsCommands = isLeader && !safeMode.on;
     const commands = acceptsCommands ? dispatcher.commands(datanode, report) : [];
     map.changes.flush();
@@ -146,6 +145,7 @@ export class DatanodeMessageHandler {
         return new Failure('INVALID_REPORT_LEASE', `the listed buckets of storage ${storage.id} were not requested`);
     }
     for (const [at, report] of reports.entries()) this.deps.reports.submit(storages[at]!, report, done);
+    datanode.mustRegister = false;
     if (context.currentRpc + 1 === context.totalRpcs) leases.release(datanode);
     return undefined;
   }

@@ -134,6 +134,7 @@ export class DatanodeManager {
       datanode.registeredMs = nowMs;
       datanode.returnedMs = nowMs;
       datanode.heartbeatSinceRegistration = false;
+      datanode.mustRegister = false;
       // The datanode may have restarted with an empty cache. Otherwise it sends a new cache report.
       datanode.cache.report([]);
       datanode.cache.dropCommands();

@@ -115,6 +115,8 @@ export class Datanode {
   /** When the last full report was processed, in monotonic ms; 0 if there was none. */
   lastReportMs = 0;
   heartbeatSinceRegistration = false;
+  /** True if the next heartbeat response tells the datanode to register again. See `expediteReport`. */
+  mustRegister = false;
   /** True if the datanode has announced a shutdown and has not restarted since. */
   isShuttingDown = false;
   /** True if the datanode has missed heartbeats that this node would have received. It gets work only as a last resort. */
@@ -221,13 +223,12 @@ export class Datanode {
   }
 
   /**
-   * True for an Apache datanode that has reported a storage since its registration, but too early for this leader. It
-   * ignores a request for a report, and sends the next one after up to six hours, or when it has registered again
-   * (BPServiceActor.reRegister).
+   * Call this when an operation waits for stale storages. An Apache datanode ignores a request for a report, and sends
+   * the next one after up to six hours, or when it has registered again (BPServiceActor.reRegister).
    */
-  get mustRegisterToReport(): boolean {
-    if (this.registration.release !== undefined) return false;
-    return this.storages.some((each) => each.contentsStale && each.reportCount > 0 && each.heartbeatSinceTakeover);
+  expediteReport(): void {
+    if (this.registration.release !== undefined) return;
+    this.mustRegister ||= this.storages.some((each) => each.contentsStale && each.reportCount > 0);
   }
 
   /** True when it is time for the full report that has the replicas of unknown blocks deleted. */

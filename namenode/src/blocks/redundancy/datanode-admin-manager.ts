@@ -127,11 +127,6 @@ export class DatanodeAdminManager {
     return this.deps.status.populating && leaves(datanode) && datanode.leavingServiceStatus?.isReleased === true;
   }
 
-  /** True if the last pass has found a datanode that cannot leave service yet. */
-  get isWaiting(): boolean {
-    return Number.isFinite(this.nextPassMs);
-  }
-
   /** Checks up to four times `budget` blocks. Returns the remaining budget. */
   step(budget: number): number {
     const { status, map } = this.deps;
@@ -224,7 +219,8 @@ export class DatanodeAdminManager {
       this.hasReleased ||= tally.isReleased;
     }
     this.tallies.clear();
-    const { status, config } = this.deps;
+    const { status, config, datanodes } = this.deps;
+    if (left > 0) for (const datanode of datanodes.all()) datanode.expediteReport();
     this.nextPassMs = left === 0 ? Number.POSITIVE_INFINITY : status.nowMs + config.decommissionIntervalMs;
     const pauseMs = Math.max(MIN_PASS_INTERVAL_MS, EARLY_PASS_FACTOR * (status.nowMs - this.lastPass.startMs));
     this.earlyPassMs = left === 0 ? Number.POSITIVE_INFINITY : status.nowMs + pauseMs;

@@ -147,6 +147,24 @@ test('a balancer gets the blocks of all nameservices that are up', () => {
   assert.deepEqual(listed(), ids.slice(0, 1));
 });
 
+test("a search for misplaced replicas does not wait for an Apache datanode's regular report", () => {
+  const cluster = new FederatedTestCluster();
+  cluster.write('/f');
+  const datanode = cluster.must('getDatanodeReport', { type: 1 }).di[0]?.id as never;
+  const { blocks, services } = cluster.root.leader as TestGroupNamenode;
+  for (const isLeader of [false, true]) blocks.setLeader(isLeader, cluster.clock.monotonicMs());
+  const known = blocks.datanodes.get(cluster.datanode.uuid) as Datanode;
+  assert.equal(known.mustRegister, false);
+  const refusals: Failure[] = [];
+  services.federation.blockListings.getBlocks(
+    { datanode, size: 1000, minBlockSize: 0, rfsMisplaced: true },
+    { reply: () => assert.fail('stale storages were listed'), fail: (refusal) => refusals.push(refusal) },
+  );
+  cluster.until(() => refusals.length > 0);
+  assert.match(refusals[0]!.message, /has not confirmed its blocks/);
+  assert.equal(known.mustRegister, true);
+});
+
 test('a subtree move waits until the destination nameservice knows the datanodes', () => {
   const cluster = new FederatedTestCluster(false);
   cluster.write('/d/f');
