@@ -77,12 +77,12 @@ export class SimFederation {
     const { blockChecker } = root;
     for (const group of this.groups) group.endFaults();
     root.waitUntilHealthy(() => this.unfinished(), 'liveness');
-    root.waitUntilHealthy(
-      () => blockChecker.misreplicated() ?? this.mistaken() ?? this.misdirected(false) ?? this.inService(),
-    );
+    const added = ledger.added.map(({ number }) => this.groups[number]!);
+    root.waitUntilDecommissioned(added);
+    root.waitUntilHealthy(() => blockChecker.misreplicated() ?? this.mistaken() ?? this.misdirected(false));
     for (const { links } of root.datanodes) for (const link of links) link.requestRegularReport();
     root.waitUntilHealthy(() => blockChecker.strays() ?? this.misdirected(true) ?? this.unfinished());
-    root.waitUntilMapsMatch(ledger.added.map(({ number }) => this.groups[number]!));
+    root.waitUntilMapsMatch(added);
     this.check();
     const kept = ledger.added.reduce((sum, shadow) => sum + checkNoOrphanRows(shadow), 0);
     const wanted = ledger.model.blocks.kept.size;
@@ -157,12 +157,6 @@ export class SimFederation {
     const client = this.clients.find(({ waits }) => waits);
     if (client !== undefined) return `client ${client.number} waits`;
     return this.groups.find((group) => !group.isConverged())?.describeState();
-  }
-
-  /** Describes a datanode that a group should have decommissioned by now. */
-  private inService(): string | undefined {
-    const leaders = this.ledger.added.map(({ number }) => this.groups[number]!.leader()?.running?.server);
-    return leaders.map((server) => server && this.leaving.unfinished(server)).find((problem) => problem !== undefined);
   }
 
   /** Describes a replica that is reported to another group than its owner. With `isStrict`, none may be reported to all. */

@@ -114,8 +114,9 @@ export class SimDatanodeToNamenodeLink {
     return this.registered && this.registeredServer === server;
   }
 
-  /** The namenode has become the leader, so it gets a full report soon. */
+  /** The namenode has become the leader, so it gets a full report soon, but not from a datanode like Apache's. */
   reportToLeader(): void {
+    if (!this.datanode.pulls.isEnabled) return;
     const nowMs = this.process.monotonicMs();
     if (this.fullReportDueMs > nowMs + FIRST_REPORT_MS) {
       this.fullReportDueMs = nowMs + this.random.below(FIRST_REPORT_MS);
@@ -239,7 +240,7 @@ export class SimDatanodeToNamenodeLink {
         this.datanode.heard(this, { status: response.haStatus, term });
         if (response.rfsWantsReport === true) this.reportToLeader();
         for (const { blockId: id, genStamp: stamp, numBytes = 0 } of response.rfsVerify) {
-          this.datanode.work.finalizeWhole({ id, stamp }, numBytes);
+          this.datanode.work.finalizeIfComplete({ id, stamp }, numBytes);
           this.verify(id);
         }
         if (response.haStatus.state === HaState.ACTIVE)

@@ -157,8 +157,8 @@ export class SimReplicaOperations {
     return true;
   }
 
-  /** The real `finalizeIfComplete`: a replica that a power loss has left is finalized if it is the committed block. */
-  finalizeWhole({ id, stamp }: BlockReference, lengthBytes: number): void {
+  /** A replica that a power loss has left is finalized if it is the committed block. */
+  finalizeIfComplete({ id, stamp }: BlockReference, lengthBytes: number): void {
     const replica = this.replicas.get(id);
     if (replica?.state === 'RWR' && replica.stamp === stamp && replica.text.length === lengthBytes)
       this.finalize(id, replica);

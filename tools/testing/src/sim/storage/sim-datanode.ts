@@ -43,7 +43,7 @@ const SLOW_ONE_IN = 8;
 const SLOW_MS = 6000;
 /** The longest time for the verification of a saved replica map. */
 const VERIFY_MS = 20_000;
-/** The datanode with this number is like Apache's, which take no part in pulls. */
+/** The datanode with this number is like Apache's, which take no part in pulls, and do not report to a new leader. */
 const APACHE_NUMBER = 3;
 
 /** What a datanode knows about one group of namenodes. */

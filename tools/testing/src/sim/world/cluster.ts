@@ -221,12 +221,27 @@ export class SimCluster implements SimWorld {
    */
   private settle(): void {
     const { blockChecker } = this;
+    this.waitUntilDecommissioned([this]);
     this.waitUntilHealthy(() => blockChecker.disorder());
     for (const { links } of this.datanodes) for (const link of links) link.requestRegularReport();
     this.waitUntilHealthy(() => blockChecker.strays());
     this.waitUntilMapsMatch([this]);
     if (this.bounds.caches) this.waitUntilHealthy(() => findCacheViolation(this), 'caching');
     blockChecker.check();
+  }
+
+  /**
+   * Runs until the leaders of `groups` have decommissioned what they should. Only then does a datanode like Apache's send
+   * its regular report. It sends none to a new leader, which may delay deletions, but no decommissioning.
+   */
+  waitUntilDecommissioned(groups: readonly SimCluster[]): void {
+    const unfinishedIn = (group: SimCluster) => {
+      const server = group.leader()?.running?.server;
+      return server && this.leaving.unfinished(server);
+    };
+    this.waitUntilHealthy(() => groups.map(unfinishedIn).find(Boolean));
+    for (const { links, pulls } of this.datanodes)
+      if (!pulls.isEnabled) for (const link of links) link.requestRegularReport();
   }
 
   /** Runs until the block maps of all remaining namenodes of `groups` equal the disks of this cluster's datanodes. */
