@@ -105,24 +105,24 @@ export class OpenFile {
   }
 
   /** Reads from the file. The result includes everything written through this mount. */
-  async read({ client, cursor }: OpenFileHandle, offset: number, sizeBytes: number): Promise<Uint8Array> {
+  async read({ client, cursor }: OpenFileHandle, offset: number, buffer: Uint8Array): Promise<Uint8Array> {
     const { writer } = this;
     const find = async (): Promise<Uint8Array | DfsInputStream> => {
       await writer.flush();
       const { state, stored, spooled } = writer;
-      if (state.name === 'replacing') return state.replacement.read(offset, sizeBytes);
-      return state.name === 'unlinked' ? spooled.read(offset, sizeBytes) : (stored.input ?? stored.locate(client));
+      if (state.name === 'replacing') return state.replacement.read(offset, buffer);
+      return state.name === 'unlinked' ? spooled.read(offset, buffer) : (stored.input ?? stored.locate(client));
     };
     // Reads of the content in the cluster run concurrently.
     const found = (this.state === 'stored' && writer.stored.input) || (await this.run(find));
     if (found instanceof Uint8Array) return found;
     try {
-      return await cursor.read(found, offset, sizeBytes);
+      return await cursor.read(found, offset, buffer);
     } catch (error) {
       if (!isRefusal(error, OTHER_VERSION)) throw error;
       // This mount itself may have replaced the content during the read.
       const again = await this.run(() => writer.refresh(client).then(find));
-      return again instanceof Uint8Array ? again : cursor.read(again, offset, sizeBytes);
+      return again instanceof Uint8Array ? again : cursor.read(again, offset, buffer);
     }
   }
 

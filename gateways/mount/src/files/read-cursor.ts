@@ -28,14 +28,15 @@ export class ReadCursor {
     this.clock = clock;
   }
 
-  /** Returns fewer than `sizeBytes` only at the end of the file. */
-  async read(input: DfsInputStream, offset: number, sizeBytes: number): Promise<Uint8Array> {
-    const into = Buffer.allocUnsafe(Math.max(0, Math.min(sizeBytes, input.lengthBytes - offset)));
+  /** Returns the filled part of `buffer`, which is all of it except at the end of the file. */
+  async read(input: DfsInputStream, offset: number, buffer: Uint8Array): Promise<Uint8Array> {
+    const into = buffer.subarray(0, Math.max(0, input.lengthBytes - offset));
     const isSequential = offset === this.lastEnd;
     this.lastEnd = offset + into.length;
-    const filled = isSequential
-      ? await this.serial.run(() => this.readOn(input, offset, into))
-      : (await Promise.all([input.read(offset, into), this.close()]))[0];
+    if (isSequential) return into.subarray(0, await this.serial.run(() => this.readOn(input, offset, into)));
+    const reading = input.read(offset, into);
+    // Even after an error, nothing may write to the buffer once this call has ended.
+    const [filled] = await Promise.all([reading, this.close()]).finally(() => reading);
     return into.subarray(0, filled);
   }
 

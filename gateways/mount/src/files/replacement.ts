@@ -55,8 +55,8 @@ export class PendingFileReplacement {
     return this.overflow === undefined;
   }
 
-  read(offset: number, sizeBytes: number): Promise<Uint8Array> {
-    return (this.overflow?.staged ?? this.spooled).read(offset, sizeBytes);
+  read(offset: number, buffer: Uint8Array): Promise<Uint8Array> {
+    return (this.overflow?.staged ?? this.spooled).read(offset, buffer);
   }
 
   /** Throws the error that publishing would now fail with because of permissions, safe mode or quotas. */

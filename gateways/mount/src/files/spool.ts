@@ -148,16 +148,18 @@ export class SpoolFile {
     return ((await this.handle?.stat())?.blocks ?? 0) * 512;
   }
 
-  /** Returns fewer than `sizeBytes` only at the end of the file. */
-  async read(offset: number, sizeBytes: number): Promise<Uint8Array> {
-    const into = Buffer.allocUnsafe(Math.max(0, Math.min(sizeBytes, this.lengthBytes - offset)));
+  /** Returns the filled part of `buffer`, which is all of it except at the end of the file. */
+  async read(offset: number, buffer: Uint8Array): Promise<Uint8Array> {
+    const into = buffer.subarray(0, Math.max(0, this.lengthBytes - offset));
     const { bytesRead } = await this.use((handle) => handle.read(into, 0, into.length, offset));
     if (bytesRead < into.length) throw new ErrnoError('EIO', 'the disk of the spool has returned too few bytes');
     return into;
   }
 
+  /** Each piece is valid until the next one is requested. */
   async *pieces(): AsyncGenerator<Uint8Array, void> {
-    for (let at = 0; at < this.lengthBytes; at += PIECE_BYTES) yield this.read(at, PIECE_BYTES);
+    const buffer = Buffer.allocUnsafe(Math.min(PIECE_BYTES, this.lengthBytes));
+    for (let at = 0; at < this.lengthBytes; at += buffer.length) yield this.read(at, buffer);
   }
 
   async write(offset: number, bytes: Uint8Array): Promise<void> {
@@ -179,7 +181,7 @@ export class SpoolFile {
   async moveTo(target: FileHandle): Promise<void> {
     while (this.lengthBytes > 0) {
       const at = Math.max(0, this.lengthBytes - PIECE_BYTES);
-      const piece = await this.read(at, PIECE_BYTES);
+      const piece = await this.read(at, Buffer.allocUnsafe(PIECE_BYTES));
       await this.resize(at);
       await writeAll(target, at, piece);
     }

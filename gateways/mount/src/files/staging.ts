@@ -75,9 +75,9 @@ export class StagedFile {
     this.lengthBytes += bytes.length;
   }
 
-  /** Returns fewer than `sizeBytes` only at the end of the file. */
-  async read(offset: number, sizeBytes: number): Promise<Uint8Array> {
-    const into = Buffer.allocUnsafe(Math.max(0, Math.min(sizeBytes, this.lengthBytes - offset)));
+  /** Returns the filled part of `buffer`, which is all of it except at the end of the file. */
+  async read(offset: number, buffer: Uint8Array): Promise<Uint8Array> {
+    const into = buffer.subarray(0, Math.max(0, this.lengthBytes - offset));
     await this.stream.hflush();
     if ((await (await this.staging.client.open(this.path)).read(offset, into)) === into.length) return into;
     throw new ErrnoError(

@@ -7,8 +7,13 @@ import { MAX_FUSE_DATA_BYTES } from './replies.js';
 
 /** The connection to the kernel. */
 export interface KernelConnection {
-  /** The next request, in its own buffer. Undefined after the unmount. Calls must not overlap. */
+  /**
+   * The next request; undefined after the unmount. It has an ArrayBuffer of its own, whose rest has room for the data of a
+   * read. Calls must not overlap.
+   */
   next(): Promise<Buffer | undefined>;
+  /** Reuses the memory of a request whose operation has ended. */
+  release(request: Buffer): void;
   /** Sends a message that the kernel accepts without blocking. */
   send(pieces: readonly Uint8Array[]): void;
   /** Sends a message from another thread. */
@@ -19,6 +24,8 @@ type Environment = Readonly<Record<string, string | undefined>>;
 
 /** The kernel requires a read buffer that fits the largest write and its headers. */
 const REQUEST_BYTES = MAX_FUSE_DATA_BYTES + 4096;
+/** PERF: new memory for each read or write causes full garbage collections, which take half of the mount's time. */
+const MAX_SPARE_BUFFERS = 64;
 /** The file system was unmounted, or the connection aborted. */
 const ENDED: readonly unknown[] = ['ENODEV', 'ECONNABORTED'];
 /** The request was withdrawn, or the kernel no longer has the inode of a notification. */
@@ -32,7 +39,7 @@ export class FuseDevice implements KernelConnection {
   private readonly descriptor: number;
   private readonly directory: string;
   private readonly environment: Environment;
-  private readonly buffer = Buffer.allocUnsafeSlow(REQUEST_BYTES);
+  private readonly spareBuffers: Buffer[] = [];
 
   private constructor(descriptor: number, directory: string, environment: Environment) {
     this.descriptor = descriptor;
@@ -61,15 +68,20 @@ export class FuseDevice implements KernelConnection {
   }
 
   async next(): Promise<Buffer | undefined> {
+    const buffer = this.spareBuffers.pop() ?? Buffer.allocUnsafeSlow(REQUEST_BYTES);
     for (;;) {
       try {
-        const { bytesRead } = await readAsync(this.descriptor, this.buffer, 0, REQUEST_BYTES, null);
-        return Buffer.from(this.buffer.subarray(0, bytesRead));
+        const { bytesRead } = await readAsync(this.descriptor, buffer, 0, REQUEST_BYTES, null);
+        return buffer.subarray(0, bytesRead);
       } catch (error) {
         if (ENDED.includes(codeOf(error))) return undefined;
         throwUnlessObsolete(error);
       }
     }
+  }
+
+  release(request: Buffer): void {
+    if (this.spareBuffers.length < MAX_SPARE_BUFFERS) this.spareBuffers.push(Buffer.from(request.buffer));
   }
 
   send(pieces: readonly Uint8Array[]): void {

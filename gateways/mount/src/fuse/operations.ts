@@ -13,6 +13,7 @@ import {
   bytesAfterCString,
   decodeBatchForget,
   decodeIoRange,
+  decodeRead,
   decodeSetattr,
   type FuseRequestHeader,
   readCString,
@@ -87,7 +88,7 @@ export const FUSE_OPERATIONS = {
   rename: operation(12, (body) => renaming(body, 8, 0), empty),
   link: operation(13, nothing, encodeEntryOut),
   open: operation(14, flags, encodeOpenOut),
-  read: operation(15, decodeIoRange, data),
+  read: operation(15, decodeRead, data),
   write: operation(
     16,
     (body) => ({
@@ -128,7 +129,7 @@ type Rows = typeof FUSE_OPERATIONS;
 /** The fields of a request. */
 export type FuseRequestOf<Name extends keyof Rows> = FuseRequestHeader & ReturnType<Rows[Name]['decode']>;
 
-/** A file system as the kernel sees it. Calls may run concurrently. */
+/** A file system as the kernel sees it. Calls may run concurrently. A request's bytes are valid until its call ends. */
 export type FuseFileSystem = {
   readonly [Name in keyof Rows]: (request: FuseRequestOf<Name>) => Promise<Parameters<Rows[Name]['encode']>[0]>;
 };

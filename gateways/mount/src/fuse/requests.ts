@@ -75,6 +75,12 @@ export function decodeIoRange(body: Buffer): { handle: number; offset: number; s
   return { handle: readUint64(body, 0), offset: readUint64(body, 8), sizeBytes: body.readUInt32LE(16) };
 }
 
+/** `fuse_read_in`. `into` is the memory after the request, with as many bytes as the kernel wants. */
+export function decodeRead(body: Buffer): { handle: number; offset: number; into: Uint8Array } {
+  const { handle, offset, sizeBytes } = decodeIoRange(body);
+  return { handle, offset, into: new Uint8Array(body.buffer, body.byteOffset + body.length, sizeBytes) };
+}
+
 /** `fuse_batch_forget_in`, and the `fuse_forget_one` that follow it. */
 export function decodeBatchForget(body: Buffer): { nodeId: number; lookups: number }[] {
   return Array.from({ length: body.readUInt32LE(0) }, (_, at) => ({

@@ -5,13 +5,15 @@ import { ErrnoError, type FuseFileSystem, FuseSession } from './index.js';
 import { encodeFuseStruct } from './replies.js';
 
 const { ENOSYS, EILSEQ, ENAMETOOLONG, EIO } = constants.errno;
-const [LOOKUP, FORGET, WRITE, INIT, IOCTL] = [1, 2, 16, 26, 39];
+const [LOOKUP, FORGET, READ, WRITE, INIT, IOCTL] = [1, 2, 15, 16, 26, 39];
 
 /** Serves the requests, numbered from 0, for inode 7 and user 1000. Returns the replies by these numbers. */
 async function serve(files: Partial<FuseFileSystem>, ...requests: (readonly [opcode: number, ...body: Buffer[]])[]) {
-  const waiting = requests.map(([opcode, ...body], unique) =>
-    Buffer.concat([encodeFuseStruct([], [0, opcode]), encodeFuseStruct([unique, 7], [1000, 1000, 1, 0]), ...body]),
-  );
+  const waiting = requests.map(([opcode, ...body], unique) => {
+    const header = [encodeFuseStruct([], [0, opcode]), encodeFuseStruct([unique, 7], [1000, 1000, 1, 0])];
+    const buffer = Buffer.alloc(1024);
+    return buffer.subarray(0, Buffer.concat([...header, ...body]).copy(buffer));
+  });
   const replies: { error: number; body: Buffer }[] = [];
   const send = (pieces: readonly Uint8Array[]): void => {
     const bytes = Buffer.concat(pieces);
@@ -20,6 +22,7 @@ async function serve(files: Partial<FuseFileSystem>, ...requests: (readonly [opc
   };
   const session = new FuseSession({
     next: async () => waiting.shift(),
+    release: (request) => new Uint8Array(request.buffer).fill(0xff),
     send,
     sendInBackground: async (all) => send(all),
   });
@@ -38,6 +41,7 @@ test('INIT takes only capabilities that the kernel offers, and never its write-b
 test('a write beyond 4 GiB arrives with its offset, its user and its bytes', async () => {
   const seen: unknown[] = [];
   const write: FuseFileSystem['write'] = async ({ nodeId, uid, handle, offset, bytes }) => {
+    await new Promise(setImmediate);
     seen.push(nodeId, uid, handle, offset, String(bytes));
   };
   const [reply] = await serve({ write }, [
@@ -47,6 +51,20 @@ test('a write beyond 4 GiB arrives with its offset, its user and its bytes', asy
   ]);
   assert.deepEqual(seen, [7, 1000, 3, 2 ** 40 + 1, 'data']);
   assert.equal(reply?.body.readUInt32LE(0), 4);
+});
+
+test('concurrent reads keep their memory until their replies are sent', async () => {
+  const read: FuseFileSystem['read'] = async ({ offset, into }) => {
+    into.fill(offset);
+    await new Promise(setImmediate);
+    return into;
+  };
+  const readAt = (offset: number) => [READ, encodeFuseStruct([3, offset], [offset, 0, 0, 0, 0, 0])] as const;
+  const replies = await serve({ read }, readAt(2), readAt(3));
+  assert.deepEqual(
+    replies.map(({ body }) => body.join('')),
+    ['22', '333'],
+  );
 });
 
 test('bad names, unknown requests and bugs fail one call each, and FORGET gets no reply', async () => {
@@ -72,7 +90,12 @@ test('names are invalidated one at a time, so that a thread is left to read requ
     await new Promise(setImmediate);
     running--;
   };
-  const session = new FuseSession({ next: async () => undefined, send: assert.fail as never, sendInBackground });
+  const session = new FuseSession({
+    next: async () => undefined,
+    release: assert.fail as never,
+    send: assert.fail as never,
+    sendInBackground,
+  });
   await Promise.all(['a', 'b', 'c'].map((name) => session.invalidateName(1, name)));
   assert.deepEqual(waiting, [1, 1, 1]);
 });

@@ -46,8 +46,13 @@ export class FuseSession implements KernelCache {
   /** Serves requests until the file system is unmounted, and all calls have ended. */
   async serve(files: FuseFileSystem, errnoOf: ErrorMapper): Promise<void> {
     const running = new Set<Promise<unknown>>();
-    for (let request = await this.device.next(); request !== undefined; request = await this.device.next()) {
-      const call: Promise<unknown> = this.respond(request, files, errnoOf).then(() => running.delete(call));
+    for (;;) {
+      const request = await this.device.next();
+      if (request === undefined) break;
+      const call: Promise<unknown> = this.respond(request, files, errnoOf).then(() => {
+        running.delete(call);
+        this.device.release(request);
+      });
       running.add(call);
     }
     await Promise.all(running);

@@ -94,7 +94,7 @@ export function contentOperations(context: MountContext) {
 
     read(request) {
       const { file, handle } = descriptors.get(request.handle);
-      return file.read(handle, request.offset, request.sizeBytes);
+      return file.read(handle, request.offset, request.into);
     },
 
     async write(request) {

@@ -107,7 +107,8 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
           bytes: Buffer.from(data),
           sizeBytes: data.length,
         }),
-      read: async (offset = 0, sizeBytes = 100) => Buffer.from(await files.read({ ...file, offset, sizeBytes })),
+      read: async (offset = 0, sizeBytes = 100) =>
+        Buffer.from(await files.read({ ...file, offset, into: new Uint8Array(sizeBytes) })),
       resize: (lengthBytes: number) => files.setattr({ ...file, ...NO_ATTRIBUTE_CHANGES, lengthBytes }),
       length: async () => (await files.getattr(file)).lengthBytes,
       close: () => files.flush(file).finally(() => files.release(file)),
