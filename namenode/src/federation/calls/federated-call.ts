@@ -20,7 +20,7 @@ import {
 } from '../links/index.js';
 import type { CallBackoffQueue, CallRetryOptions } from './call-backoff-queue.js';
 import type { FormerOwnerNameservices } from './former-owners.js';
-import { type CallRoutingPlan, type InodePathFinder, planCallRouting, type RoutedCallContext } from './routing-plan.js';
+import { type CallRoutingPlan, type InodePathFinder, planCallRouting } from './routing-plan.js';
 import { ANY_MOUNT_TABLE_EPOCH, type ScatterGatherContext } from './scatter.js';
 
 /** The maximum backoff for coordinated calls. Each attempt of a procedure freezes paths and writes to the logs. */
@@ -137,8 +137,7 @@ export class FederatedCall {
     if (before !== undefined) return before;
     // Require this epoch: under a newer mount table, another nameservice may have the cached response or the inode.
     const epoch = mayHaveResponse || (isLocated && plan.kind === 'LOCATE') ? federation.epoch : undefined;
-    const planned = plan.kind === 'OWNER' && !isLocated ? { plan, federation, request } : undefined;
-    return yield* this.send(federation, owner, method, request, epoch, planned);
+    return yield* this.send(federation, owner, method, request, epoch);
   }
 
   /**
@@ -228,7 +227,6 @@ export class FederatedCall {
     method: ClientMethod,
     request: unknown,
     partEpoch?: number,
-    planned?: RoutedCallContext['planned'],
   ): Task<CallResult> {
     const { leaders, counts } = this.deps;
     const context =
@@ -236,10 +234,9 @@ export class FederatedCall {
         ? this.context
         : { ...this.context, partEpoch, isPart: this.context.isPart || this.isGathered || undefined };
     if (to === federation.self) {
-      const own: RoutedCallContext = planned === undefined ? context : { ...context, planned };
       return orThrow(
         yield* waitForCallback<CallResult | Failure>((done) =>
-          this.local(method, request, own, {
+          this.local(method, request, context, {
             reply: (response) => done({ response }),
             replyBytes: (bytes) => done({ bytes }),
             fail: done,

@@ -8,7 +8,7 @@ import { type FederationState, type StateMachine, WRONG_NAMESERVICE_REFUSAL } fr
 import { callTraitsOf, isMutatingRoute } from '../../routing/index.js';
 import { retryCacheClientIdOf, retryOnRowMiss } from '../../runtime/index.js';
 import { isLeaderUnreachable } from '../links/index.js';
-import { type CallRoutingPlan, type InodePathFinder, planCallRouting, type RoutedCallContext } from './routing-plan.js';
+import { type CallRoutingPlan, type InodePathFinder, planCallRouting } from './routing-plan.js';
 import { ANY_MOUNT_TABLE_EPOCH } from './scatter.js';
 
 export interface NameserviceOwnershipGateDeps {
@@ -76,14 +76,12 @@ export class NameserviceOwnershipGate {
   private checkOwned(
     method: ClientMethod,
     request: unknown,
-    context: RoutedCallContext,
+    context: CallContext,
     sink: ReplySink<unknown>,
   ): AdmittedCall | Failure {
     const { machine, find, coordinated, whenPublished } = this.deps;
     const federation = machine.federation as FederationState;
-    const { planned } = context;
-    const isPlanned = planned?.federation === federation && planned.request === request;
-    const plan = isPlanned ? planned.plan : planCallRouting(federation, find, method, request);
+    const plan = planCallRouting(federation, find, method, request);
     if (!admits(federation, plan, context) || isUnsearched(plan, method, context)) {
       const reason = this.deps.outdated();
       return reason === undefined

@@ -1,5 +1,5 @@
 import { parseCounter, ROOT_GROUP } from '@rfs/base/ids';
-import type { CallContext, ClientMethod, RequestOf } from '@rfs/protocol/service';
+import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import type { LocateRequestProto } from '../../generated/federation.js';
 import {
   type FederationState,
@@ -35,18 +35,6 @@ export type CallRoutingPlan =
     }
   /** The call references an inode or a block whose nameservice is unknown. `hint` is the most likely nameservice. */
   | { readonly kind: 'LOCATE'; readonly query: LocateRequestProto; readonly hint: number | undefined };
-
-/**
- * The context of a call for which this namenode has determined the owner. The plan is not forwarded to other namenodes.
- */
-export interface RoutedCallContext extends CallContext {
-  /** The plan, which is valid for this request while the namespace has this `FederationState`. */
-  readonly planned?: {
-    readonly plan: CallRoutingPlan;
-    readonly federation: FederationState;
-    readonly request: unknown;
-  };
-}
 
 /** The path of an inode or of a block's file; undefined if it is not known. */
 export type InodePathFinder = (query: LocateRequestProto) => string | undefined;

@@ -249,7 +249,7 @@ export class NamespaceBatchView {
 
   putOpenFile(inode: InodeId, open: OpenFileRow): void {
     const { idle, last } = this.tree.snapshots;
-    this.writeOpenFile(inode, { ...open, frozenUpTo: idle ? 0 : (this.openFile(inode)?.frozenUpTo ?? last) });
+    this.writeOpenFile(inode, open, idle ? 0 : (this.openFile(inode)?.frozenUpTo ?? last));
   }
 
   /**
@@ -268,13 +268,13 @@ export class NamespaceBatchView {
   /** Hides later writes to an open file from the snapshots up to the number `upTo`. */
   private freeze(file: File, upTo: number): void {
     const open = this.tree.snapshots.idle || !file.underConstruction ? undefined : this.openFile(file.id);
-    if (open !== undefined && open.frozenUpTo < upTo) this.writeOpenFile(file.id, { ...open, frozenUpTo: upTo });
+    if (open !== undefined && open.frozenUpTo < upTo) this.writeOpenFile(file.id, open, upTo);
   }
 
-  private writeOpenFile(inode: InodeId, open: StoredOpenFile): void {
+  private writeOpenFile(inode: InodeId, open: OpenFileRow, frozenUpTo: number): void {
     this.changes++;
     this.row.reset();
-    encodeOpenFile(this.row, open);
+    encodeOpenFile(this.row, open, frozenUpTo);
     this.writer.put(this.tree.keys.ofInode(TablePrefix.OPEN_FILES, inode), this.row.written());
     this.leases.set(inode, open.holder);
   }

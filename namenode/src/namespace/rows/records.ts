@@ -347,7 +347,7 @@ export function decodeBlockRow(reader: ByteReader): BlockRow {
   };
 }
 
-export function encodeOpenFile(writer: ByteWriter, open: StoredOpenFile): void {
+export function encodeOpenFile(writer: ByteWriter, open: OpenFileRow, frozenUpTo: number): void {
   writer.string(open.holder);
   writer.string(open.clientMachine);
   writer.varint32(open.expected.length);
@@ -356,7 +356,7 @@ export function encodeOpenFile(writer: ByteWriter, open: StoredOpenFile): void {
   writer.varint64(open.truncateBytes + 1);
   if (open.truncateBytes >= 0) writer.varint64(open.excessBytes);
   writer.varint64(open.copyId);
-  writer.varint32(open.frozenUpTo);
+  writer.varint32(frozenUpTo);
   writer.string(open.user);
 }
 

@@ -270,7 +270,7 @@ export class SubtreeSender {
     const open = decodeOpenFile(new ByteReader(row));
     const expected = open.expected.map((number) => this.positionOf(names.storage(number)));
     const writer = new ByteWriter(256);
-    encodeOpenFile(writer, { ...open, expected, frozenUpTo: 0 });
+    encodeOpenFile(writer, { ...open, expected }, 0);
     return writer.written();
   }
 

@@ -4,7 +4,6 @@ import { CommandKind, DeleteCommand } from '../../../generated/command.js';
 import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { defineCommand } from '../../commands/command.js';
-import { subtreeCommandFootprint } from '../../commands/footprint.js';
 import { skipFieldRangeChecks } from '../../commands/range-checks.js';
 import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Inode, InodeKind } from '../../inodes/inode.js';
@@ -24,7 +23,7 @@ export const deleteCommands = {
   [CommandKind.DELETE]: defineCommand({
     codec: DeleteCommand,
     ranges: skipFieldRangeChecks,
-    footprint: ({ path }) => ({ ...subtreeCommandFootprint(path), unlinks: true }),
+    footprint: ({ path }) => ({ subject: path, reach: 'SUBTREE', unlinks: true }),
     reply: SUCCESS_REPLY_CODEC,
     apply: remove,
   }),

@@ -3,7 +3,6 @@ import { CommandKind, RenameCommand } from '../../../generated/command.js';
 import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { defineCommand } from '../../commands/command.js';
-import { subtreeCommandFootprint } from '../../commands/footprint.js';
 import { skipFieldRangeChecks } from '../../commands/range-checks.js';
 import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
@@ -23,7 +22,8 @@ export const renameCommands = {
     codec: RenameCommand,
     ranges: skipFieldRangeChecks,
     footprint: ({ source, destination }) => ({
-      ...subtreeCommandFootprint(source),
+      subject: source,
+      reach: 'SUBTREE',
       unlinks: true,
       destination: { path: destination, movesInto: true, overwrite: false },
     }),

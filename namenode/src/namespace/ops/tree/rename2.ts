@@ -4,7 +4,6 @@ import { CommandKind, Rename2Command } from '../../../generated/command.js';
 import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { defineCommand } from '../../commands/command.js';
-import { subtreeCommandFootprint } from '../../commands/footprint.js';
 import { skipFieldRangeChecks } from '../../commands/range-checks.js';
 import { SUCCESS_REPLY_CODEC } from '../../commands/reply-codecs.js';
 import { type Directory, type Inode, InodeKind } from '../../inodes/inode.js';
@@ -25,7 +24,8 @@ export const rename2Commands = {
     codec: Rename2Command,
     ranges: skipFieldRangeChecks,
     footprint: ({ source, destination, overwrite = false }) => ({
-      ...subtreeCommandFootprint(source),
+      subject: source,
+      reach: 'SUBTREE',
       unlinks: true,
       destination: { path: destination, movesInto: false, overwrite },
     }),
