@@ -40,12 +40,8 @@ export function getS3GatewayEntry(
   if (last === undefined) return undefined;
   if (query.xattrNames.length === 0) return entryOf(tree, caller, last, '', query);
   const denied = last.kind === InodeKind.FILE ? checkAccess(tree, caller, resolved, Access.READ) : undefined;
-  return (
-    denied ?? {
-      ...entryOf(tree, caller, last, '', query),
-      attributesVersion: contentAndXAttrVersion(tree, caller, last),
-    }
-  );
+  if (denied !== undefined) return denied;
+  return { attributesVersion: contentAndXAttrVersion(tree, caller, last), ...entryOf(tree, caller, last, '', query) };
 }
 
 /**
