@@ -10,6 +10,9 @@ export interface ChangeEventBatch {
 }
 
 const MAX_EVENT_CHARACTERS = 64 << 20;
+const MAX_CHANGE_CHARACTERS = 4 * MAX_EVENT_CHARACTERS;
+/** An event counts as at least this long, because it needs memory besides its text. */
+const MIN_EVENT_CHARACTERS = 64;
 
 /**
  * Groups server-sent events into changes. The namenode gives an id only to the last event of a change, so a change is
@@ -19,6 +22,7 @@ export class ServerSentEventParser {
   private readonly parser: EventSourceParser;
   private readonly lines: string[] = [];
   private readonly changes: ChangeEventBatch[] = [];
+  private changeCharacters = 0;
   private lastCharacter = '';
   /** Set when the namenode has said that the next events are no longer kept. */
   gone: string | undefined;
@@ -37,7 +41,7 @@ export class ServerSentEventParser {
 
   /**
    * Returns the changes that are complete now. A change without events only advances the position. Throws FailureError
-   * for an event that is too long.
+   * for an event or a change that is too long.
    */
   take(chunk: string): ChangeEventBatch[] {
     // The library discards the id of a message without data, so each message gets an empty line of data.
@@ -50,6 +54,11 @@ export class ServerSentEventParser {
   private add({ id, event, data }: EventSourceMessage): void {
     if (event === 'gone') this.gone = data.trimEnd();
     else if (data !== '') this.lines.push(data.trimEnd());
-    if (id !== undefined) this.changes.push({ position: id, lines: this.lines.splice(0) });
+    if (data !== '') this.changeCharacters += Math.max(data.length, MIN_EVENT_CHARACTERS);
+    if (this.changeCharacters > MAX_CHANGE_CHARACTERS)
+      throw refusalError('IOException', `The events of one change exceed ${MAX_CHANGE_CHARACTERS} characters`);
+    if (id === undefined) return;
+    this.changes.push({ position: id, lines: this.lines.splice(0) });
+    this.changeCharacters = 0;
   }
 }

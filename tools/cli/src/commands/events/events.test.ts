@@ -40,6 +40,13 @@ test('an event that never ends is refused before it exhausts the memory', () => 
   assert.throws(() => parser.take('x'), /exceeded max buffer size/);
 });
 
+test('so is a change that never ends', () => {
+  const parser = new ServerSentEventParser();
+  const event = `${'data: '.padEnd(32 << 20, 'x')}\n\n`;
+  for (const chunk of [event, 'id: 7\n\n', ...Array<string>(8).fill(event)]) parser.take(chunk);
+  assert.throws(() => parser.take(event), /events of one change exceed/);
+});
+
 test('the human-readable line of an event has its paths and its other values', () => {
   const event = { index: 7, type: 'rename', path: null, destination: '/b', time: 0, directory: true, mode: '755' };
   const [index, , type, ...rest] = formatNamespaceEventLine(JSON.stringify(event)).trim().split(/ {2,}/);
