@@ -4,8 +4,7 @@ import type { DatanodeRegistrationProto } from '@rfs/protocol/messages';
 import { DatanodeCallOrderGuard } from './call-order-guard.js';
 
 function setUp(rfsRelease: string | undefined) {
-  const datanode = { uuid: 'dn' };
-  const order = new DatanodeCallOrderGuard({ atAddress: () => datanode } as never);
+  const order = new DatanodeCallOrderGuard();
   const registration = { datanodeID: { datanodeUuid: 'dn' }, rfsRelease } as DatanodeRegistrationProto;
   const origin = (process: number, callId: number) => ({ clientId: Uint8Array.of(process), callId, clientAddress: '' });
   return {

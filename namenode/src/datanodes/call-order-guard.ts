@@ -2,12 +2,12 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { DatanodeRegistrationProto } from '@rfs/protocol/messages';
 import { type CallContext, compareCallIds } from '@rfs/protocol/service';
-import type { BlockManager, Datanode } from '../blocks/index.js';
 
 /** The fields of an RPC header that identify a call and its sender. */
 export type CallOrigin = Pick<CallContext, 'clientId' | 'callId' | 'clientAddress'>;
 
 interface LatestCall {
+  readonly datanodeUuid: string;
   readonly clientId: Uint8Array;
   callId: number;
 }
@@ -18,12 +18,8 @@ interface LatestCall {
  * Apache's datanodes call from several threads, so their call IDs give no order, and are not checked.
  */
 export class DatanodeCallOrderGuard {
-  private readonly datanodes: BlockManager['datanodes'];
-  private readonly latest = new WeakMap<Datanode, LatestCall>();
-
-  constructor(datanodes: BlockManager['datanodes']) {
-    this.datanodes = datanodes;
-  }
+  /** By the address of the data port. It outlives the block manager's datanodes, which a state transfer removes. */
+  private readonly latest = new Map<string, LatestCall>();
 
   /**
    * Records a call, or returns an IOException if it is outdated or not from the process that has registered. A running
@@ -44,21 +40,22 @@ export class DatanodeCallOrderGuard {
     const latest = this.latestOf(registration, origin);
     const isKnownProcess = latest !== undefined && isSameProcess(origin, latest);
     const result = (isKnownProcess ? this.admit(registration, origin) : undefined) ?? register();
-    const datanode = isFailure(result) ? undefined : this.find(registration, origin);
-    if (datanode !== undefined)
-      this.latest.set(datanode, { clientId: Uint8Array.from(origin.clientId), callId: origin.callId });
+    if (isFailure(result)) return result;
+    const { datanodeUuid } = registration.datanodeID;
+    const clientId = Uint8Array.from(origin.clientId);
+    this.latest.set(addressOf(registration, origin), { datanodeUuid, clientId, callId: origin.callId });
     return result;
   }
 
   private latestOf(registration: DatanodeRegistrationProto, origin: CallOrigin): LatestCall | undefined {
-    const datanode = this.find(registration, origin);
-    return datanode && this.latest.get(datanode);
+    const latest = this.latest.get(addressOf(registration, origin));
+    const isChecked = registration.rfsRelease !== undefined;
+    return isChecked && latest?.datanodeUuid === registration.datanodeID.datanodeUuid ? latest : undefined;
   }
+}
 
-  private find({ datanodeID, rfsRelease }: DatanodeRegistrationProto, origin: CallOrigin): Datanode | undefined {
-    const datanode = this.datanodes.atAddress(origin.clientAddress, datanodeID.xferPort);
-    return rfsRelease !== undefined && datanode?.uuid === datanodeID.datanodeUuid ? datanode : undefined;
-  }
+function addressOf({ datanodeID }: DatanodeRegistrationProto, origin: CallOrigin): string {
+  return `${origin.clientAddress}:${datanodeID.xferPort}`;
 }
 
 function isSameProcess(origin: CallOrigin, latest: LatestCall): boolean {

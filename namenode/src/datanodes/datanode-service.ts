@@ -96,7 +96,7 @@ const RETRY_LATER = 'The namenode has not loaded its file system yet';
 export class DatanodeService {
   /** A datanode that has named its cluster while this namenode had no file system. */
   formerCluster: { readonly clusterId: string; readonly address: string } | undefined;
-  readonly callOrder: DatanodeCallOrderGuard;
+  readonly callOrder = new DatanodeCallOrderGuard();
   private readonly blocks: BlockManager;
   private readonly blockTokens: BlockTokenIssuer;
   private readonly hosts: HostManager;
@@ -116,7 +116,6 @@ export class DatanodeService {
     const { blocks, blockTokens, hosts, machine, clock, logger, wakeBlocks } = deps;
     this.blockTokens = blockTokens;
     this.blocks = blocks;
-    this.callOrder = new DatanodeCallOrderGuard(blocks.datanodes);
     this.hosts = hosts;
     this.storageRecorder = deps.storageRecorder;
     this.leadership = leadership;
