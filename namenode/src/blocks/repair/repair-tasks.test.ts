@@ -284,6 +284,16 @@ test('an unreadable source is replaced by a farther one, also if its datanode re
   }
 });
 
+test('no source is tried twice in a row', () => {
+  const cluster = new RepairCluster(80).add(1, MIB, 3, 0, 1);
+  const sources = cluster.run(300, () => true).map(({ source }) => source);
+  assert.ok(sources.length >= 10);
+  assert.deepEqual(
+    sources.slice(0, 10).filter((source, at) => source === sources[at + 1]),
+    [],
+  );
+});
+
 test('a block gets its replica on the same rack if no copy reaches the other rack', () => {
   const cluster = new RepairCluster(80, 2).add(1, MIB, 2, 0);
   cluster.run(16, ({ targets }) => targets[0]! % 2 === 1);
