@@ -10,6 +10,8 @@ import { NOT_A_MEMBER_CODE } from './forward-protocol.js';
 import { LaggingFollowerRedirector } from './lagging-follower-redirector.js';
 import { type CallRerouter, CallRoutingStage, RoutedCall, RoutedEncodedResponseCall } from './routed-call.js';
 
+const NO_LEADER_HINT = 'no leader has served the call. If this continues, run "rfs doctor"';
+
 /** Receives the leader's response as encoded bytes with the state id that it was read from, or a refusal. */
 export type ForwardCallback = (response: Uint8Array | HdfsFailure, stateId: number) => void;
 
@@ -440,7 +442,10 @@ export class CallRouter implements CallRerouter {
     call.refuse(
       observes
         ? failure('ObserverRetryOnActiveException', 'No active namenode could be reached from this observer')
-        : failure('StandbyException', `Operation category ${what} is not supported in state standby`),
+        : failure(
+            'StandbyException',
+            `Operation category ${what} is not supported in state standby: ${NO_LEADER_HINT}`,
+          ),
     );
   }
 }
