@@ -162,9 +162,12 @@ export function deleteRowVersion(store: StoreWriter, key: Uint8Array, number: nu
   store.delete(rowVersionBySnapshotKey(number, key));
 }
 
-/** Updates the SNAPSHOT_XATTR_BYTES table for a row version that is about to get this value. */
+/**
+ * Updates the SNAPSHOT_XATTR_BYTES table for a row version that is about to get this value. An ACL counts as an extended
+ * attribute, because it can be as large.
+ */
 function countXAttrBytes(store: StoreWriter, key: Uint8Array, number: number, value: Uint8Array | undefined): void {
-  if (key[0] !== TablePrefix.XATTRS) return;
+  if (key[0] !== TablePrefix.XATTRS && key[0] !== TablePrefix.ACLS) return;
   const addedBytes = (value?.length ?? 0) - (rowVersionForSnapshot(store, key, number)?.value?.length ?? 0);
   const counter = keys.small(TablePrefix.SNAPSHOT_XATTR_BYTES, number);
   const bytes = decodeByteCount(store.get(counter)) + addedBytes;
@@ -175,7 +178,7 @@ function countXAttrBytes(store: StoreWriter, key: Uint8Array, number: number, va
   } else store.delete(counter);
 }
 
-/** The size of the replaced and deleted extended attributes that are kept for the snapshots with these numbers. */
+/** The size of the replaced and deleted extended attributes and ACLs that the snapshots with these numbers keep. */
 export function keptXAttrBytes(store: StoreReader, numbers: ReadonlySet<number>): number {
   let bytes = 0;
   store.range(...tableKeyBounds(TablePrefix.SNAPSHOT_XATTR_BYTES), (key, value) => {

@@ -181,8 +181,8 @@ function checkRoom(snapshots: SnapshotManager, root: number, command: CreateSnap
 }
 
 /**
- * Each snapshot can keep another copy of all extended attributes, which no quota counts. The snapshot is refused rather
- * than the change, so that files can always be deleted. Superusers are exempt, so that no user can stop their backups.
+ * Each snapshot can keep another copy of all extended attributes and ACLs, which no quota counts. The snapshot is refused
+ * rather than the change, so that files can always be deleted. Superusers are exempt, so that no user can stop their backups.
  */
 function checkKeptXAttrs(
   { view, caller }: NamespaceOpContext,
@@ -198,7 +198,7 @@ function checkKeptXAttrs(
   if (bytes <= maxKeptXAttrBytes) return undefined;
   return failure(
     'SnapshotException',
-    `Failed to create snapshot: the snapshots of ${path} keep ${bytes} bytes of old extended attributes and ` +
+    `Failed to create snapshot: the snapshots of ${path} keep ${bytes} bytes of old extended attributes and ACLs, and ` +
       `rfs.namenode.snapshot.xattrs.max-bytes is ${maxKeptXAttrBytes}. Delete older snapshots, and wait until they are purged`,
   );
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { NamespaceHarness, type TestUserName, testCallerOf } from '../../harness.fixture.js';
-import { CommandKind, listSnapshots } from '../../index.js';
+import { AclChange, CommandKind, listSnapshots } from '../../index.js';
 
 /** A directory /d that all users may use, with a snapshot s and a child directory. */
 function withSnapshot(): NamespaceHarness {
@@ -58,6 +58,17 @@ test('a user gets no snapshot while those of the directory keep too many old ext
     'SnapshotException',
     'an older snapshot has inherited the attributes of the deleted entry',
   );
+});
+
+test('the ACLs that snapshots keep count as extended attributes', () => {
+  const harness = withSnapshot();
+  harness.run('root', CommandKind.SET_OWNER, { path: '/d', owner: 'alice' });
+  const outcomes = ['t', 'u', 'v'].map((name) => {
+    const entries = [{ scope: 0, type: 0, access: 4, name: name.repeat(500) }];
+    assert.equal(harness.run('alice', CommandKind.CHANGE_ACL, { path: '/d', change: AclChange.MODIFY, entries }), true);
+    return harness.outcome('alice', CommandKind.CREATE_SNAPSHOT, { path: '/d', name, maxKeptXAttrBytes: 1000 });
+  });
+  assert.deepEqual(outcomes, ['/d/.snapshot/t', '/d/.snapshot/u', 'SnapshotException']);
 });
 
 test('the extended attributes of a deleted snapshot count for its directory until they are purged', () => {
