@@ -75,19 +75,13 @@ export function countFailuresOfSource(attempts: readonly FailedRepairAttempt[], 
   return attempts.filter((attempt) => attempt.source === source).length;
 }
 
-/**
- * The replicas that have failed least often as a source, so that each is tried before any is tried again. In a tie, the
- * source of the last attempt loses.
- */
+/** The replicas that have failed least often as a source. So each is tried before any is tried again. */
 export function leastFailedSources(
   attempts: readonly FailedRepairAttempt[],
   sources: MappedReplica[],
 ): MappedReplica[] {
   if (attempts.length === 0) return sources;
-  const last = attempts.at(-1)?.source;
-  const counts = sources.map(
-    ({ storage: { datanode } }) => countFailuresOfSource(attempts, datanode) + (datanode === last ? 0.5 : 0),
-  );
+  const counts = sources.map(({ storage }) => countFailuresOfSource(attempts, storage.datanode));
   return sources.filter((_, at) => counts[at] === minOf(counts));
 }
 

@@ -284,14 +284,11 @@ test('an unreadable source is replaced by a farther one, also if its datanode re
   }
 });
 
-test('no source is tried twice in a row', () => {
-  const cluster = new RepairCluster(80).add(1, MIB, 3, 0, 1);
-  const sources = cluster.run(300, () => true).map(({ source }) => source);
-  assert.ok(sources.length >= 10);
-  assert.deepEqual(
-    sources.slice(0, 10).filter((source, at) => source === sources[at + 1]),
-    [],
-  );
+test("a block is repaired if one source is unreadable, and the target on the other's rack is unreachable", () => {
+  const cluster = new RepairCluster(4, 2).add(1, MIB, 3, 0, 1);
+  const copies = cluster.run(100, ({ source, targets }) => source === 0 || targets[0] === 3);
+  assert.deepEqual(cluster.where(1), [0, 1, 2]);
+  assert.ok(copies.length <= 4, `${copies.length} copies`);
 });
 
 test('a block gets its replica on the same rack if no copy reaches the other rack', () => {

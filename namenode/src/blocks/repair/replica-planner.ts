@@ -57,7 +57,9 @@ export class ReplicaRepairPlanner {
     const isEndangered = repairs.priorityOf(slot) === ReconstructionPriority.HIGHEST;
     const targets = source.isRfs && isEndangered ? pipeline.slice(-1) : pipeline;
     if (lacking <= 0 && placement.policy.missingRacks(spread.concat(targets), expected) >= wanted) return 'no target';
-    return this.planCopy(slot, sources, targets);
+    // The target may follow from the source's rack, so the same pairs would otherwise fail for ever.
+    const senders = repairs.failureCount(slot) > 0 ? this.sources(slot, targets[0]!.datanode) : sources;
+    return typeof senders === 'string' ? senders : this.planCopy(slot, senders, targets);
   }
 
   /** Copies from the source that is nearest to the first target, and after a failure from any. */
@@ -74,14 +76,16 @@ export class ReplicaRepairPlanner {
   /**
    * The datanodes that can send the block now, in a random order that favours fast and idle ones. Decommissioned
    * datanodes may have been shut down, so they are only used when there are no others, not even busy ones
-   * (chooseSourceDatanodes).
+   * (chooseSourceDatanodes). The failures with `target` count before all others.
    */
-  private sources(slot: number): Datanode[] | RepairWaitReason {
+  private sources(slot: number, target?: Datanode): Datanode[] | RepairWaitReason {
     const { map, random, status, repairs, tasks } = this.deps;
     const readable = map.replicasOf(slot).filter((one) => isGoodReplica(one) && isStorageReadable(one.bits));
     const responding = readable.filter(({ storage }) => tasks.responds(storage.datanode));
     if (responding.length === 0) return 'no source';
-    const candidates = leastFailedSources(repairs.failedAttempts(slot), responding);
+    const attempts = repairs.failedAttempts(slot);
+    const withTarget = attempts.filter((attempt) => attempt.target === target);
+    const candidates = leastFailedSources(attempts, leastFailedSources(withTarget, responding));
     const hasOthers = candidates.some(({ bits }) => (bits & DECOMMISSIONED_BIT) === 0);
     const ranked: { datanode: Datanode; rank: number }[] = [];
     for (const { storage, bits } of candidates) {
