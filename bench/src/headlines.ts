@@ -5,6 +5,7 @@ type Headline = readonly [text: string, command: string, row: string];
 
 const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
   'A machine fails or restarts': [
+    ['A datanode freezes: a short Spark job', 'failures/', '... during which'],
     [
       'A datanode freezes: hflush, if it is second or third in the pipeline',
       'failures/',
