@@ -82,7 +82,7 @@ export const MOUNT_AUTHZ_CASES: AuthzCases<keyof FuseFileSystem> = {
   access: read('file', (files, { file }) => files.access({ ...file, bits: 4 })),
   read: read(
     'file',
-    withHandle(O_RDONLY, (files, opened) => files.read({ ...opened, offset: 0, sizeBytes: 9999 })),
+    withHandle(O_RDONLY, (files, opened) => files.read({ ...opened, offset: 0, into: new Uint8Array(9999) })),
     'content',
   ),
   opendir: read('directory', (files, { dir }) => files.opendir(dir)),
