@@ -191,6 +191,22 @@ test('a new leader applies the corruption reports that it got as a follower, unl
   assert.deepEqual(cluster.where(B), [1, 2]);
 });
 
+test('a reported replica is verified if its deletion is cancelled', () => {
+  const cluster = new BlockManagerHarness({ pendingTimeoutMs: 2000 }).start(3).lead();
+  const block = { id: B, stamp: GS, lengthBytes: 100 };
+  cluster.write(B, 3, 0, 1, 2);
+  cluster.blocks.reportBadBlock(block, testDatanodeUuid(2), testStorageId(2));
+  // Without another datanode, the replica is chosen for deletion after two verifications.
+  for (let round = 0; round < 8; round++) {
+    cluster.advance(3000);
+    for (const i of round < 2 ? [0, 1, 2] : [0, 1]) cluster.heartbeat(i);
+  }
+  for (const i of [0, 1]) cluster.incremental(i, 'DELETED', block);
+  assert.deepEqual(cluster.heartbeat(2), []);
+  cluster.advance(3000);
+  assert.deepEqual(cluster.verifies(2), [B]);
+});
+
 test('a full block report cancels the corruption reports that a follower has deferred for its storage', () => {
   const cluster = new BlockManagerHarness().start(3).lead();
   const block = { id: B, stamp: GS, lengthBytes: 100 };

@@ -84,7 +84,7 @@ export function createBlockManagerComponents(
   const history = new ReplicaIncidentHistory();
   const parity = new ParityMismatches(map);
   const recovery = new BlockRecovery({ config, random, status, topology, liveness, datanodes, map });
-  const deleter = new ReplicaDeleter({ config, status, stamps, map, replicas, digests });
+  const deleter = new ReplicaDeleter({ config, status, stamps, map, replicas, digests, suspects });
   const surplus = new SurplusReplicas({ config, status, placement, map, replicas, digests, suspects, deleter });
   const retrier = new InvalidationRetrier({ config, status, datanodes, map, replicas, deleter });
 

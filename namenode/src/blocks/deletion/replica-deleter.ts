@@ -6,7 +6,7 @@ import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
 import { ReplicaDeletionReason } from '../datanodes/invalidate-blocks.js';
 import { ReplicaCounts } from '../health/replica-counts.js';
 import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
-import { isSuspectReplica } from '../health/suspect-replicas.js';
+import { isSuspectReplica, type SuspectReplicas } from '../health/suspect-replicas.js';
 import { type BlockMap, REPLICA_CORRUPT, REPLICA_EXCESS } from '../map/block-map.js';
 import type { IssuedStamps } from '../map/issued-stamps.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
@@ -25,6 +25,7 @@ interface Deps {
   readonly map: BlockMap;
   readonly replicas: BlockMapReplicaUpdater;
   readonly digests: ReplicaDigestComparer;
+  readonly suspects: SuspectReplicas;
 }
 
 /** Queues every deletion of a replica, and asserts that it is safe. `tools/testing/checks` allows no other file to do so. */
@@ -137,7 +138,7 @@ export class ReplicaDeleter {
 
   /** Revalidates a deletion just before it is sent. An excess replica that is needed again is kept. */
   private isStillInvalid(datanode: Datanode, id: BlockId, reason: ReplicaDeletionReason): boolean {
-    const { map, replicas, status } = this.deps;
+    const { map, status } = this.deps;
     const slot = map.slotOf(owningBlockId(id));
     // The block of an excess replica may have moved to another nameservice. If the block was removed, another deletion
     // is queued.
@@ -147,7 +148,7 @@ export class ReplicaDeleter {
       const flags = map.flagsAt(slot, ref);
       if ((flags & REPLICA_EXCESS) === 0) return false;
       if (!map.isPassive(slot, status) && this.isRedundant(slot, ref)) return true;
-      replicas.setFlags(slot, ref, flags & ~REPLICA_EXCESS);
+      this.keep(slot, ref, flags & ~REPLICA_EXCESS);
       return false;
     }
     return false;
@@ -158,11 +159,17 @@ export class ReplicaDeleter {
    * On a follower, also clears reported corruption, because only the leader can have a replica verified.
    */
   cancel(slot: number): void {
-    const { map, replicas, status } = this.deps;
+    const { map, status } = this.deps;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref) & ~REPLICA_EXCESS;
-      replicas.setFlags(slot, ref, !status.leader && isSuspectReplica(flags) ? flags & ~REPLICA_CORRUPT : flags);
+      this.keep(slot, ref, !status.leader && isSuspectReplica(flags) ? flags & ~REPLICA_CORRUPT : flags);
     }
+  }
+
+  /** Sets the flags of a replica that stays. Its verification has ended while it was chosen for deletion, and resumes. */
+  private keep(slot: number, ref: number, flags: number): void {
+    this.deps.replicas.setFlags(slot, ref, flags);
+    if (isSuspectReplica(flags)) this.deps.suspects.addIfAbsent(slot);
   }
 
   /**
