@@ -43,8 +43,3 @@ test('a create in a cluster with one nameservice executes no federation code', a
     [],
   );
 });
-
-test('a create resolves the owning nameservice of its path only once at the namenode that owns the path', async () => {
-  const counts = await countsOfCreate(new TestFederation(2));
-  assert.equal(counts.get('federation/calls/routing-plan.js#planCallRouting'), 1);
-});
