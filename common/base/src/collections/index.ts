@@ -1,3 +1,4 @@
+export { FairWorkQueue } from './fair-work-queue.js';
 export { IdToIntMap } from './id-map.js';
 export { addToMultimap, binarySearchFirst, maxOf, minOf, pushAll } from './lists.js';
 export { LruCache } from './lru.js';
