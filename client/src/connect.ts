@@ -69,7 +69,7 @@ function openSession(url: string | undefined, options: ConnectOptions): Session 
     }
     // As on a local disk, each call sees all changes that any client has completed before.
     const client = openClient(found, { authority, linearizableReads: true, clock: unrefClock, unref: true });
-    return new Session(client, `hdfs://${authority}`);
+    return new Session(client, authority);
   } catch (error) {
     throw toUserError(error, { syscall: 'connect', path: url ?? 'fs.defaultFS' });
   }

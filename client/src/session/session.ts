@@ -1,7 +1,7 @@
 import { posix } from 'node:path';
+import { hdfsAuthority, withoutDefaultRpcPort } from '@rfs/base/address';
 import type { Timer } from '@rfs/base/env';
 import { systemClock } from '@rfs/base/system';
-import { isPathWithin } from '@rfs/base/text';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { Abortable } from '../api/index.js';
 import { onAbort, raceWithAbort, throwIfAborted } from './abort.js';
@@ -22,6 +22,7 @@ export class Session {
   readonly url: string;
   /** By inode id, the functions that flush a writer's buffered bytes for a reader of this session. */
   readonly unflushed = new Map<number, () => Promise<void>>();
+  private readonly authority: string;
   private readonly client: DfsClient;
   private readonly running = new Set<Promise<unknown>>();
   private keepAlive: Timer | undefined;
@@ -31,9 +32,10 @@ export class Session {
   private closing: Promise<void> | undefined;
 
   /** @param client must have `unref` and `unrefClock` */
-  constructor(client: DfsClient, url: string) {
+  constructor(client: DfsClient, authority: string) {
     this.client = client;
-    this.url = url;
+    this.authority = authority;
+    this.url = `hdfs://${authority}`;
   }
 
   /** Aborts when `close` is called. */
@@ -45,7 +47,9 @@ export class Session {
   resolve(path: string, base = this.client.homeDirectory): string {
     checkPath('path', path);
     if (path === '') throw fileNotFoundError();
-    if (isPathWithin(path, this.url)) return posix.resolve('/', path.slice(this.url.length + 1));
+    const authority = hdfsAuthority(path);
+    if (authority !== undefined && withoutDefaultRpcPort(authority) === withoutDefaultRpcPort(this.authority))
+      return posix.resolve('/', path.slice(`hdfs://${authority}/`.length));
     if (path.startsWith('hdfs:///')) return posix.resolve(path.slice('hdfs://'.length));
     if (/^[a-z][a-z\d+.-]*:\//i.test(path)) throw new ErrnoRefusal('EXDEV', `this client is connected to ${this.url}`);
     return posix.resolve(base, path);

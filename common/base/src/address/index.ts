@@ -10,6 +10,9 @@ export interface UriAuthority {
   readonly port: number | undefined;
 }
 
+/** The port of an `hdfs://` URI that has none. */
+export const DEFAULT_RPC_PORT = 8020;
+
 const MAX_PORT = 65_535;
 const IPV6 = '[0-9a-f]*:[0-9a-f:.]*:[0-9a-f.]*(?:%[\\w.-]+)?';
 const AUTHORITY = new RegExp(`^(?:\\[(${IPV6})\\]|([^\\s:/@[\\]]+))(?::(\\d{1,5}))?$`, 'i');
@@ -81,6 +84,14 @@ export function formatAddress({ host, port }: Address): string {
 /** The authority of an `hdfs://` URI: a nameservice or `host[:port]`. Undefined for other URIs, or if it is empty. */
 export function hdfsAuthority(uri: string): string | undefined {
   return /^hdfs:\/\/([^/]+)/.exec(uri)?.[1];
+}
+
+/**
+ * The authority of an `hdfs://` URI in the form in which two can be compared. A host or a nameservice means the same with
+ * the default port as without it (NameNodeProxiesClient.createFailoverProxyProvider).
+ */
+export function withoutDefaultRpcPort(authority: string): string {
+  return parseAuthority(authority)?.port === DEFAULT_RPC_PORT ? authority.replace(/:\d+$/, '') : authority;
 }
 
 /** True for an IPv4 or IPv6 address, false for a name. */

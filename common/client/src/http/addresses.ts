@@ -1,9 +1,9 @@
-import { isWildcardAddress } from '@rfs/base/address';
+import { isWildcardAddress, parseAuthority } from '@rfs/base/address';
 import { type Address, type Config, clientOptions, httpSchemeOf } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
-import { isNameservice, NamenodeGroup, namenodesOf } from '../namenodes/index.js';
+import { isNameservice, NamenodeGroup, namenodesOf, nameserviceOf } from '../namenodes/index.js';
 import { clientSettings } from '../settings/index.js';
 import type { HttpClient } from './client.js';
 
@@ -88,10 +88,12 @@ export function configuredHttpAddresses(
   return [...namenodesOf(authority, config).keys()].map((at) => httpAddressOf(at, authority, config, scheme));
 }
 
-/**
- * The HTTP addresses for the authority of a `webhdfs://` or `swebhdfs://` URI: those of a nameservice, or `host:port`. Undefined when the
- * port is not a number.
- */
+/** The authority of a `webhdfs://` or `swebhdfs://` URI. After a nameservice, any port is dropped (WebHdfsFileSystem). */
+export function webHdfsAuthority(authority: string, config: Config): string {
+  return nameserviceOf(parseAuthority(authority)?.host ?? '', config) ?? authority;
+}
+
+/** The HTTP addresses for a `webHdfsAuthority`: those of a nameservice, or `host:port`. Undefined when the port is not a number. */
 export function webHdfsAddresses(authority: string, config: Config, scheme: Scheme): readonly Address[] | undefined {
   if (isNameservice(authority, config)) return configuredHttpAddresses(authority, config, scheme);
   const address = ADDRESS_OPTIONS[scheme].type.parse(authority);
@@ -101,7 +103,7 @@ export function webHdfsAddresses(authority: string, config: Config, scheme: Sche
 function httpAddressOf(at: number, authority: string, config: Config, scheme = httpSchemeOf(config)): Address {
   const option = ADDRESS_OPTIONS[scheme];
   const rpc = namenodesOf(authority, config)[at] as Address;
-  const scope = isNameservice(authority, config) ? authority : undefined;
+  const scope = nameserviceOf(authority, config);
   const id = scope === undefined ? undefined : config.suffixed(clientOptions.namenodeIds, scope)?.[at];
   const scoped = scope === undefined || id === undefined ? undefined : config.suffixed(option, scope, id);
   const { host, port } = scoped ?? config.get(option);

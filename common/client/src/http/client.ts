@@ -6,7 +6,7 @@ import { refusalError } from '@rfs/protocol/exceptions';
 import type { KerberosLogin } from '@rfs/protocol/kerberos';
 import type { Credentials } from '@rfs/protocol/rpc';
 import { tokenUrlString } from '@rfs/protocol/tokens';
-import { namenodesOf } from '../namenodes/index.js';
+import { namenodesOf, nameserviceOf } from '../namenodes/index.js';
 
 export interface HttpClientOptions {
   readonly config: Config;
@@ -106,7 +106,10 @@ export class HttpClient {
     const isTls = protocol === 'https:';
     if (credentials === undefined || (isTls && credentials.certificate !== undefined)) return undefined;
     const scheme = isTls ? 'swebhdfs' : 'webhdfs';
-    const services = [`${hostname}:${port || (isTls ? 443 : 80)}`, `ha-${scheme}:${authority}`];
+    const services = [
+      `${hostname}:${port || (isTls ? 443 : 80)}`,
+      `ha-${scheme}:${nameserviceOf(authority ?? '', config)}`,
+    ];
     const ofWeb = credentials.tokens.find(
       ({ kind, service }) => kind === `${scheme.toUpperCase()} delegation` && services.includes(service),
     );

@@ -4,6 +4,7 @@ export {
   configuredHttpAddresses,
   httpAddressesResponsiveFirst,
   webHdfsAddresses,
+  webHdfsAuthority,
 } from './addresses.js';
 export { HttpClient } from './client.js';
 export {

@@ -1,19 +1,27 @@
-import { formatAddress, hdfsAuthority, parseAddress } from '@rfs/base/address';
+import { DEFAULT_RPC_PORT, formatAddress, hdfsAuthority, parseAddress, withoutDefaultRpcPort } from '@rfs/base/address';
 import { type Address, type Config, ConfigError, clientOptions } from '@rfs/base/config';
 
-const DEFAULT_RPC_PORT = 8020;
+/**
+ * The name in dfs.nameservices that the authority of an hdfs:// URI refers to, with or without the default port.
+ * Undefined for the address of a namenode. Keys and token services contain this name, never the authority.
+ */
+export function nameserviceOf(authority: string, config: Config): string | undefined {
+  const name = withoutDefaultRpcPort(authority);
+  return config.get(clientOptions.nameservices)?.includes(name) ? name : undefined;
+}
 
 /**
  * The namenodes for the authority of an hdfs:// URI. It is either a nameservice from the configuration
  * (dfs.nameservices, dfs.ha.namenodes.<ns>, dfs.namenode.rpc-address.<ns>.<nn>) or host:port.
  */
 export function namenodesOf(authority: string, config: Config): Address[] {
-  if (isNameservice(authority, config)) {
-    const ids = config.suffixed(clientOptions.namenodeIds, authority);
+  const nameservice = nameserviceOf(authority, config);
+  if (nameservice !== undefined) {
+    const ids = config.suffixed(clientOptions.namenodeIds, nameservice);
     const found = (ids ?? [])
-      .map((id) => config.suffixed(clientOptions.namenodeRpcAddress, authority, id))
+      .map((id) => config.suffixed(clientOptions.namenodeRpcAddress, nameservice, id))
       .filter((address) => address !== undefined);
-    const single = found.length > 0 ? undefined : config.suffixed(clientOptions.namenodeRpcAddress, authority);
+    const single = found.length > 0 ? undefined : config.suffixed(clientOptions.namenodeRpcAddress, nameservice);
     if (single !== undefined) return [single];
     if (found.length > 0) return found;
   }
@@ -61,7 +69,7 @@ export function ownNameservice(config: Config): string | undefined {
   const { nameserviceId, internalNameservices: internal, defaultFs } = clientOptions;
   const possible = candidateOwnNameservices(config);
   if (possible.length <= 1) return possible[0];
-  const named = hdfsAuthority(config.get(defaultFs));
+  const named = nameserviceOf(hdfsAuthority(config.get(defaultFs)) ?? '', config);
   if (named !== undefined && possible.includes(named) && config.get(internal) === undefined) return named;
   const expected = `set it to the nameservice of this node, one of ${possible.join(', ')}, or name only that one in ${internal.key}`;
   throw new ConfigError([{ key: nameserviceId.key, value: '', source: config.sourceOf(nameserviceId), expected }]);
@@ -91,7 +99,7 @@ export function isConfiguredAuthority(authority: string, config: Config): boolea
   return known.some(({ host, port }) => host === named?.host && port === named.port);
 }
 
-/** True when the authority is a name in dfs.nameservices, not a host. */
+/** True when the authority refers to a nameservice, not to a host. */
 export function isNameservice(authority: string, config: Config): boolean {
-  return config.get(clientOptions.nameservices)?.includes(authority) ?? false;
+  return nameserviceOf(authority, config) !== undefined;
 }

@@ -6,6 +6,7 @@ export {
   isNameservice,
   namenodesOf,
   namenodesWithFallbacks,
+  nameserviceOf,
   ownNameservice,
 } from './addresses.js';
 export { type NamenodeCalls, NamenodeGroup, withAbortSignal } from './group.js';

@@ -1,3 +1,4 @@
+import { hdfsAuthority, withoutDefaultRpcPort } from '@rfs/base/address';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { baseName, isPathIncludedInMirror } from './paths.js';
@@ -17,6 +18,13 @@ export class ClusterDirectory {
 
   get uri(): string {
     return `hdfs://${this.authority}${this.root}`;
+  }
+
+  /** Whether `uri` names this directory, with or without the default port. */
+  hasUri(uri: string): boolean {
+    const authority = hdfsAuthority(uri) ?? '';
+    const isSameCluster = withoutDefaultRpcPort(authority) === withoutDefaultRpcPort(this.authority);
+    return isSameCluster && uri === `hdfs://${authority}${this.root}`;
   }
 
   absolute(path: string): string {

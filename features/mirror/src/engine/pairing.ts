@@ -74,7 +74,7 @@ export async function checkTargetMirrorsSource(
 ): Promise<void> {
   const { complete, committed } = state;
   const needed = (committed ?? complete)?.snapshot;
-  if (needed === undefined ? state.source === source.uri : await source.hasSnapshot(needed)) return;
+  if (needed === undefined ? source.hasUri(state.source) : await source.hasSnapshot(needed)) return;
   const lack = needed === undefined ? '' : `, and ${source.uri} does not have its snapshot ${needed}`;
   throw new MirrorRefused(
     `${target.uri} is a copy of ${state.source}${lack}. The source is another directory, or was restored from a backup, and the copy may be newer. ${OVERWRITE_ADVICE}`,

@@ -1,4 +1,4 @@
-import { hdfsAuthority, parseAddress } from '@rfs/base/address';
+import { DEFAULT_RPC_PORT, hdfsAuthority, parseAddress } from '@rfs/base/address';
 import { type Address, type Config, ConfigError, httpSchemeOf, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { ownNameservice } from '@rfs/client/namenodes';
@@ -9,8 +9,6 @@ export interface BindAndAdvertisedAddress {
   readonly port: number;
   readonly host: string;
 }
-
-const DEFAULT_RPC_PORT = 8020;
 
 /** The RPC address: dfs.namenode.rpc-address, or else the address in fs.defaultFS (DFSUtilClient.getNNAddress). */
 export function rpcAddress(config: Config): BindAndAdvertisedAddress {

@@ -1,8 +1,9 @@
+import { withoutDefaultRpcPort } from '@rfs/base/address';
 import type { Clock, Random } from '@rfs/base/env';
 import type { Tracer } from '@rfs/base/tracing';
 import type { DfsClient } from '@rfs/client/dfs';
 import { openClient } from '@rfs/client/environment';
-import { HttpClient, webHdfsAddresses } from '@rfs/client/http';
+import { HttpClient, webHdfsAddresses, webHdfsAuthority } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
 import type { ClientConfig } from '../../hadoop/index.js';
 import { waitingForNamenodesMessage } from '../../options/index.js';
@@ -35,16 +36,19 @@ export class FsShellEnvironment {
     this.systems = new FileSystemRegistry(
       new LocalShellFileSystem(host.workingDirectory),
       parsePathUri(defaultFs),
+      (scheme, authority) =>
+        scheme === 'hdfs' ? withoutDefaultRpcPort(authority) : webHdfsAuthority(authority, config),
       (scheme, authority) => {
         if (scheme !== 'hdfs') {
+          const name = webHdfsAuthority(authority, config);
           const client = new HttpClient({
-            authority,
+            authority: name,
             config,
             user,
             credentials,
             scheme: scheme === 'webhdfs' ? 'http' : 'https',
           });
-          const namenodes = webHdfsAddresses(authority, config, client.scheme);
+          const namenodes = webHdfsAddresses(name, config, client.scheme);
           if (namenodes === undefined)
             throw new ShellError(`Does not contain a valid host:port authority: ${authority}`);
           return new WebHdfsShellFileSystem(authority, {

@@ -3,7 +3,7 @@ import { type Config, clientOptions } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
 import { FailureError, orThrow } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
+import { namenodesOf, nameserviceOf } from '@rfs/client/namenodes';
 import { raftGroupProtocol } from '@rfs/namenode/consensus/peers';
 import { refusalError } from '@rfs/protocol/exceptions';
 import type { Credentials } from '@rfs/protocol/rpc';
@@ -166,10 +166,11 @@ export class RaftGroupAdminClient {
 }
 
 function servicesOf(authority: string, config: Config): ConfiguredNamenode[] {
-  const ids = isNameservice(authority, config) ? config.suffixed(clientOptions.namenodeIds, authority) : undefined;
+  const nameservice = nameserviceOf(authority, config) ?? '';
+  const ids = config.suffixed(clientOptions.namenodeIds, nameservice);
   const named = (ids ?? []).map((id) => ({
     id,
-    address: config.suffixed(clientOptions.namenodeRpcAddress, authority, id),
+    address: config.suffixed(clientOptions.namenodeRpcAddress, nameservice, id),
   }));
   const found = named.flatMap(({ id, address }) =>
     address === undefined ? [] : [{ id, rpc: formatAddress(address) }],

@@ -3,7 +3,7 @@ import { type Address, type Config, clientOptions } from '@rfs/base/config';
 import { resolveUncached } from '@rfs/base/network';
 import { configuredHttpAddresses } from '@rfs/client/http';
 import { KMS_TOKEN_KIND } from '@rfs/client/kms';
-import { isNameservice, namenodesOf } from '@rfs/client/namenodes';
+import { namenodesOf, nameserviceOf } from '@rfs/client/namenodes';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { DELEGATION_TOKEN_KIND, writeTokenFile } from '@rfs/protocol/tokens';
 
@@ -12,7 +12,8 @@ import { DELEGATION_TOKEN_KIND, writeTokenFile } from '@rfs/protocol/tokens';
  * by the name of its service, so the file has a copy for each name of the file system. Throws when it cannot be written.
  */
 export async function saveToken(path: string, token: TokenProto, authority: string, config: Config): Promise<void> {
-  const logical = (scheme: string): string[] => (isNameservice(authority, config) ? [`ha-${scheme}:${authority}`] : []);
+  const nameservice = nameserviceOf(authority, config);
+  const logical = (scheme: string): string[] => (nameservice === undefined ? [] : [`ha-${scheme}:${nameservice}`]);
   const rpc = [...logical('hdfs'), ...(await servicesOf(namenodesOf(authority, config)))];
   const web = [...logical('swebhdfs'), ...(await servicesOf(configuredHttpAddresses(authority, config, 'https')))];
   const kms = config.get(clientOptions.keyProviderPath);

@@ -8,17 +8,27 @@ export type RemoteScheme = 'hdfs' | 'webhdfs' | 'swebhdfs';
 /** Opens the filesystem `scheme://authority`. */
 export type RemoteFileSystemOpener = (scheme: RemoteScheme, authority: string) => ShellFileSystem;
 
+/** The same text for all authorities that name one filesystem. */
+type CanonicalAuthority = (scheme: RemoteScheme, authority: string) => string;
+
 /** The filesystems that one run of the shell uses. Each is opened only once. */
 export class FileSystemRegistry {
   readonly local: ShellFileSystem;
   private readonly defaultName: ParsedPathUri;
+  private readonly canonical: CanonicalAuthority;
   private readonly openRemote: RemoteFileSystemOpener;
   private readonly opened = new Map<string, ShellFileSystem>();
 
   /** @param defaultName the scheme and authority for names without a scheme (fs.defaultFS) */
-  constructor(local: ShellFileSystem, defaultName: ParsedPathUri, openRemote: RemoteFileSystemOpener) {
+  constructor(
+    local: ShellFileSystem,
+    defaultName: ParsedPathUri,
+    canonical: CanonicalAuthority,
+    openRemote: RemoteFileSystemOpener,
+  ) {
     this.local = local;
     this.defaultName = defaultName;
+    this.canonical = canonical;
     this.openRemote = openRemote;
   }
 
@@ -35,7 +45,7 @@ export class FileSystemRegistry {
     const isDefault = this.defaultName.scheme === scheme;
     const authority = name.authority || (isDefault ? this.defaultName.authority : undefined);
     if (!authority) throw new ShellError(`Incomplete HDFS URI, no host: ${name.scheme}://${name.path}`);
-    const key = `${scheme}://${authority}`;
+    const key = `${scheme}://${this.canonical(scheme, authority)}`;
     let files = this.opened.get(key);
     if (files === undefined) {
       files = this.openRemote(scheme, authority);
