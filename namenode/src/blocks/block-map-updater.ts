@@ -195,7 +195,10 @@ export class BlockMapUpdater implements NamespaceBlockListener {
   }
 
   blockRemoved(block: BlockId): void {
-    const { status, imports } = this.deps;
+    const { status, imports, map, deleter } = this.deps;
+    const slot = map.slotOf(block);
+    // `forget` removes blocks that still exist.
+    if (slot >= 0 && !status.rebuilding) deleter.rememberRemoval(slot);
     if (status.federation !== undefined) imports.removed(block);
     this.remove(block, status.populating);
   }

@@ -79,3 +79,30 @@ test('a datanode that returns with replicas of deleted files is asked for a seco
   cluster.advance(60_000);
   assert.deepEqual(observe(), { deleters: [0], reportRequests: [] });
 });
+
+/** Whether the replica goes to the trash if it is first reported after `remove`, and after this node has become the leader. */
+function trashesLateReplica(remove: (cluster: BlockManagerHarness) => void): boolean[] {
+  const cluster = new BlockManagerHarness().start(1);
+  cluster.blocks.endRebuild(1000 as GenerationStamp);
+  cluster.blocks.events.blockAllocated(BLOCK.id, BLOCK.stamp, 1 as InodeId, 1, []);
+  remove(cluster);
+  cluster.lead().incremental(0, 'RECEIVING', BLOCK);
+  return cluster.heartbeat(0).flatMap((command) => (command.kind === 'invalidate' ? [command.toTrash] : []));
+}
+
+test('a replica that is reported after its block was removed bypasses the trash, also after a failover', () => {
+  for (const wasLeader of [true, false]) {
+    const trashed = trashesLateReplica((cluster) =>
+      (wasLeader ? cluster.lead() : cluster).blocks.events.blockRemoved(BLOCK.id),
+    );
+    assert.deepEqual(trashed, [false]);
+  }
+});
+
+test('a replica that is reported after fsck removed its block goes to the trash', () => {
+  const trashed = trashesLateReplica(({ blocks }) => {
+    blocks.trashOnRemoval(BLOCK.id);
+    blocks.events.blockRemoved(BLOCK.id);
+  });
+  assert.deepEqual(trashed, [true]);
+});

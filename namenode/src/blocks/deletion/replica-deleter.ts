@@ -13,6 +13,7 @@ import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import { BlockSlotSet } from '../map/slot-collections.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import { type BlockRef, BlockState } from '../types.js';
+import { RecentlyRemovedBlocks } from './removed-blocks.js';
 import { isInternalBlockRedundant } from './surplus-internal-blocks.js';
 
 /** Limits the number of outdated queue entries that are skipped for one heartbeat response. */
@@ -34,6 +35,7 @@ export class ReplicaDeleter {
   deletedBytes = 0;
   /** The blocks of the files that fsck is deleting or replacing. */
   private readonly trashedOnRemoval = new BlockSlotSet();
+  private readonly removed = new RecentlyRemovedBlocks();
   private readonly counts = new ReplicaCounts();
   private readonly deps: Deps;
 
@@ -45,6 +47,11 @@ export class ReplicaDeleter {
   /** Sends the replicas to the replica trash if the block is removed. */
   trashOnRemoval(slot: number): void {
     this.trashedOnRemoval.set(slot, true);
+  }
+
+  /** Records that a committed entry is removing the block, so that replicas that are reported later bypass the trash. */
+  rememberRemoval(slot: number): void {
+    if (!this.trashedOnRemoval.has(slot)) this.removed.add(this.deps.map.idOf(slot));
   }
 
   /**
@@ -90,7 +97,8 @@ export class ReplicaDeleter {
   /**
    * Queues the deletion of a replica whose block belongs to no file. Stops the node unless the block is known to be gone:
    * the map is complete, and the log has issued this generation stamp. In a federation another log may have issued the
-   * stamp, and the caller must have queried all nameservices.
+   * stamp, and the caller must have queried all nameservices. The replica goes to the trash unless this node has seen
+   * the removal of its block.
    */
   deleteOrphan(id: BlockId, stamp: GenerationStamp, datanode: Datanode): void {
     const { status, map, stamps } = this.deps;
@@ -102,7 +110,8 @@ export class ReplicaDeleter {
       map.slotOf(owningBlockId(id)) < 0 && (status.federation !== undefined || !stamps.isUnissued(stamp)),
       `blk_${idToText(id)}_${stamp} is not an orphan`,
     );
-    datanode.invalidates.push(id, stamp, ReplicaDeletionReason.UNKNOWN);
+    const wasRemoved = this.removed.has(owningBlockId(id));
+    datanode.invalidates.push(id, stamp, wasRemoved ? ReplicaDeletionReason.REMOVED : ReplicaDeletionReason.UNKNOWN);
   }
 
   /** Takes the deletions for one heartbeat response from the datanode's queue. */
