@@ -93,11 +93,6 @@ export class NamenodeProcess {
     return this.child?.pid as number;
   }
 
-  /** The longest delay of the event loop since the start in ms, from /metrics. */
-  async longestPauseMs(): Promise<number> {
-    return (await readMetrics(this.http))('rfs_event_loop_delay_max_seconds') * 1000;
-  }
-
   /** Resolves when a remote store has all changes. With LMDB it resolves at once. */
   async checkpointed(): Promise<void> {
     while ((await readMetrics(this.http))('rfs_store_checkpoint_lag') > 0) await sleep(100);

@@ -14,6 +14,8 @@ import { commonSettings, MeasuredNamenode, type ScaleBenchSteps, type ScaleOptio
 const BYTES_PER_FILE = { image: 80, store: 175, importMemory: 35, memory: 64 };
 const RFS = [process.execPath, ...daemonNodeJsFlags(), RFS_PROGRAM_PATH];
 const IDLE_MS = 15_000;
+/** A namenode reports the pauses of at least the last minute. */
+const PAUSE_POLL_MS = 45_000;
 /** This file exists from a clean stop of the first namenode until the next start. */
 const STOPPED_CLEANLY = 'stopped-cleanly';
 
@@ -36,6 +38,7 @@ export class RfsScaleSteps implements ScaleBenchSteps {
   private readonly files: number;
   private readonly endMs: number;
   private readonly members: Readonly<Record<MemberId, MeasuredNamenode>>;
+  private readonly longestPausesMs = new WeakMap<ChildProcess, number>();
   private leader: MeasuredNamenode;
 
   constructor({ directory, logs, files, endMs }: ScaleOptions) {
@@ -50,6 +53,10 @@ export class RfsScaleSteps implements ScaleBenchSteps {
       jn1: member('jn1'),
     };
     this.leader = this.members.nn1;
+    // A member that is stopped or starting does not respond. `notePause` fails if that lasts.
+    const poll = () =>
+      Promise.allSettled([this.members.nn1, this.members.nn2].map((each) => this.longestPauseMs(each)));
+    setInterval(poll, PAUSE_POLL_MS).unref();
   }
 
   async stop(): Promise<void> {
@@ -220,9 +227,16 @@ export class RfsScaleSteps implements ScaleBenchSteps {
     await meter.phase('... all locations are known', () => namenode.untilReported());
   }
 
-  private async notePause({ http }: MeasuredNamenode, meter: PhaseMeter, end: string): Promise<void> {
-    const seconds = (await readMetrics(http))('rfs_event_loop_delay_max_seconds');
-    meter.facts[`longest pause of the process up to the end of ${end}, ms`] = 1000 * seconds;
+  private async notePause(member: MeasuredNamenode, meter: PhaseMeter, end: string): Promise<void> {
+    meter.facts[`longest pause of the process up to the end of ${end}, ms`] = await this.longestPauseMs(member);
+  }
+
+  private async longestPauseMs({ http, process: child }: MeasuredNamenode): Promise<number> {
+    if (child === undefined) return 0;
+    const recentMs = 1000 * (await readMetrics(http))('rfs_event_loop_delay_max_seconds');
+    const longestMs = Math.max(recentMs, this.longestPausesMs.get(child) ?? 0);
+    this.longestPausesMs.set(child, longestMs);
+    return longestMs;
   }
 
   private async voters(): Promise<number> {

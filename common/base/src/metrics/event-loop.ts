@@ -9,6 +9,8 @@ const SHORTEST_MS = 20;
 const LONGEST_MS = 1000;
 /** A daemon is idle while its event loop works for less than this share of the time. */
 const IDLE = 0.25;
+/** The percentiles and the maximum cover between one and two times this period. */
+const WINDOW_MS = 60_000;
 /** The thresholds of Hadoop's JvmPauseMonitor. */
 const INFO_PAUSE_MS = 1000;
 const WARN_PAUSE_MS = 10_000;
@@ -23,7 +25,9 @@ const WARN_PAUSE_MS = 10_000;
 export class EventLoopDelay {
   /** The delays above one second, those above ten seconds among them, and their sum. */
   readonly pauses = { count: 0, longCount: 0, totalMs: 0 };
-  private readonly histogram = createHistogram({ figures: 2 });
+  /** Both get each sample. The first is reported, and the second replaces it at the end of a window. */
+  private histograms = [createHistogram({ figures: 2 }), createHistogram({ figures: 2 })] as const;
+  private windowEndMs = Number.NEGATIVE_INFINITY;
   private sumMs = 0;
   private intervalMs = SHORTEST_MS;
   private dueMs = 0;
@@ -36,34 +40,31 @@ export class EventLoopDelay {
     this.sampler = new PeriodicTask(clock, () => this.planSample(), this.sample).start();
   }
 
-  /** The longest delay since the start. It is 0 before the first sample. */
-  get maximumMs(): number {
-    return this.histogram.count === 0 ? 0 : this.histogram.max / NS_PER_MS;
-  }
-
-  /** The delay that `percent` percent of all samples do not exceed. */
-  percentileMs(percent: number): number {
-    return this.histogram.count === 0 ? 0 : this.histogram.percentile(percent) / NS_PER_MS;
-  }
-
   close(): void {
     this.sampler.stop();
   }
 
-  /** Adds the median, the 99th percentile, the maximum and the sum since the start to `metrics`, in seconds. */
+  /** Adds the recent median, 99th percentile and maximum, and the sum since the start, to `metrics`, in seconds. */
   publish(metrics: Metrics): void {
-    const seconds = (ms: number): number => ms / 1000;
-    metrics.measure('rfs_event_loop_delay_p50_seconds', 'Median delay of the event loop', () =>
-      seconds(this.percentileMs(50)),
-    );
-    metrics.measure('rfs_event_loop_delay_p99_seconds', '99th percentile of the delay of the event loop', () =>
-      seconds(this.percentileMs(99)),
-    );
-    metrics.measure('rfs_event_loop_delay_max_seconds', 'Longest delay of the event loop', () =>
-      seconds(this.maximumMs),
-    );
-    metrics.measureTotal('rfs_event_loop_delay_seconds_total', 'Sum of the delays of the event loop', () =>
-      seconds(this.sumMs),
+    const percentiles = [
+      ['p50', 50, 'Median delay'],
+      ['p99', 99, '99th percentile of the delay'],
+      ['max', 100, 'Longest delay'],
+    ] as const;
+    for (const [name, percent, text] of percentiles) {
+      metrics.measure(
+        `rfs_event_loop_delay_${name}_seconds`,
+        `${text} of the event loop in the last one to two minutes`,
+        () => {
+          const [histogram] = this.histograms;
+          return histogram.count === 0 ? 0 : histogram.percentile(percent) / NS_PER_MS / 1000;
+        },
+      );
+    }
+    metrics.measureTotal(
+      'rfs_event_loop_delay_seconds_total',
+      'Sum of the delays of the event loop',
+      () => this.sumMs / 1000,
     );
   }
 
@@ -75,9 +76,16 @@ export class EventLoopDelay {
   }
 
   private readonly sample = (): void => {
-    const delayMs = Math.max(0, this.clock.monotonicMs() - this.dueMs);
+    const nowMs = this.clock.monotonicMs();
+    const delayMs = Math.max(0, nowMs - this.dueMs);
+    if (nowMs >= this.windowEndMs) {
+      const [older, newer] = this.histograms;
+      older.reset();
+      this.histograms = [newer, older];
+      this.windowEndMs = nowMs + WINDOW_MS;
+    }
     // A histogram only takes whole numbers from 1 on.
-    this.histogram.record(Math.max(1, Math.round(delayMs * NS_PER_MS)));
+    for (const histogram of this.histograms) histogram.record(Math.max(1, Math.round(delayMs * NS_PER_MS)));
     this.sumMs += delayMs;
     if (delayMs > INFO_PAUSE_MS) {
       this.pauses.count++;

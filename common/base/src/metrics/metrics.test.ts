@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { systemClock } from '../system/index.js';
+import { VirtualClock } from '../system/index.js';
 import { EventLoopDelay, LATENCY_BUCKETS, Metrics } from './index.js';
 
 test('a table declares instruments, and one call reads all their values', async () => {
@@ -68,18 +68,24 @@ test('series with one label are counted without a look-up, and appear with the o
   assert.throws(() => metrics.counters('rfs_call_seconds', 'Again', 'method'), /rfs_call_seconds/);
 });
 
-test('a blocked event loop shows in the maximum of the event-loop delay metric', async () => {
-  const delay = new EventLoopDelay(systemClock);
-  await new Promise(setImmediate);
-  await new Promise((resolve) => setTimeout(resolve, 2));
-  const until = performance.now() + 60;
-  while (performance.now() < until);
-  await new Promise((resolve) => setTimeout(resolve, 2));
-  await new Promise((resolve) => setTimeout(resolve, 2));
-  assert.ok(delay.maximumMs > 30, `${delay.maximumMs}`);
-  assert.ok(delay.percentileMs(100) > 30);
+test('a pause of the event loop is its longest delay for one to two minutes, and stays in the sum', async () => {
+  const clock = new VirtualClock();
+  let pausedMs = 0;
+  const delay = new EventLoopDelay({
+    nowMs: () => clock.nowMs(),
+    monotonicMs: () => clock.monotonicMs() + pausedMs,
+    setTimer: (delayMs, action) => clock.setTimer(delayMs, action),
+  });
   const metrics = new Metrics();
   delay.publish(metrics);
-  assert.match(await metrics.text(), /rfs_event_loop_delay_max_seconds \d+\.\d+/);
+  const secondsAfter = async (elapsedMs: number): Promise<number[]> => {
+    clock.advance(elapsedMs);
+    const samples = (await metrics.text()).matchAll(/^rfs_event_loop_delay_(?:max_seconds|seconds_total) (.*)/gm);
+    return Array.from(samples, ([, value]) => Math.round(Number(value)));
+  };
+  assert.deepEqual(await secondsAfter(30_000), [0, 0]);
+  pausedMs = 2000;
+  assert.deepEqual(await secondsAfter(60_000), [2, 2]);
+  assert.deepEqual(await secondsAfter(60_000), [0, 2]);
   delay.close();
 });
