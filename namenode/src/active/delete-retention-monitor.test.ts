@@ -103,8 +103,8 @@ function churn(h: NamespaceHarness, attributeBytes: number): void {
   h.run('root', CommandKind.DELETE, { path: '/eve/d', recursive: true });
 }
 
-test("when attributes of deleted files exceed a tenth of the disk, their owner's entries are purged, not the oldest", () => {
-  const { h, after } = setUp(3, 1000, 1_000_000);
+test("when attributes of deleted files exceed their share of the disk, their owner's entries are purged, not the oldest", () => {
+  const { h, after } = setUp(3, 1000, 4_000_000);
   for (let round = 0; round < 9; round++) churn(h, 10_000);
   assert.equal(after(1000), `/0/1/2${'/eve/d'.repeat(9)}`);
   for (let round = 0; round < 100; round++) churn(h, 10_000);

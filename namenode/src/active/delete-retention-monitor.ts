@@ -40,8 +40,10 @@ export interface DeleteRetentionMonitorDeps {
 
 /** After a purge, datanodes need this long to delete the replicas and to report their free space. */
 const SPACE_COOLDOWN_MS = 30_000;
-/** The share of the store's disk that retained metadata may take. */
+/** The share of the store's disk that retained metadata may take, with all its copies. */
 const DISK_SHARE = 0.1;
+/** A row is in the store, in the checkpoint and in the next one, and the journal may grow as large as the checkpoint. */
+const COPIES_OF_A_ROW = 4;
 /** An early purge goes this far below the limits on metadata, so that the next deletion does not cause another one. */
 const HEADROOM = 0.1;
 
@@ -131,7 +133,7 @@ export class DeleteRetentionMonitor {
 
   private checkLimits(): void {
     const { maxInodes } = this.limits;
-    const maxBytes = Math.min(this.limits.maxMetadataBytes, this.deps.diskBytes() * DISK_SHARE);
+    const maxBytes = Math.min(this.limits.maxMetadataBytes, (this.deps.diskBytes() * DISK_SHARE) / COPIES_OF_A_ROW);
     const { files, directories } = this.space;
     const lackingBytes = this.lackingBytes();
     if (lackingBytes <= 0 && files + directories <= maxInodes && this.metadataBytes <= maxBytes) return;

@@ -1,7 +1,7 @@
 import { type Inode, InodeFlag, InodeKind } from '../inodes/inode.js';
 import { directoryScanStartKey } from '../permissions/subtree-scan.js';
 import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
-import { findRetainedDeletion } from '../tree/retained-deletions.js';
+import { findRetainedDeletion, type RetainedDeletion } from '../tree/retained-deletions.js';
 import type { InodeTree } from '../tree/tree.js';
 
 /** Estimates of what the store needs for an inode without its name and attributes, and for a block. */
@@ -67,12 +67,13 @@ export class RetainedDeletionWalk {
     const [inode] = root === undefined ? [] : childrenOf(tree, root.id, this.after, 1);
     if (inode === undefined) return 'END';
     const { id, kind, name } = inode;
-    const account = `${inode.owner} ${findRetainedDeletion(tree, id)?.record.user}`;
+    const { user, path } = (findRetainedDeletion(tree, id) as RetainedDeletion).record;
+    const account = `${inode.owner} ${user}`;
     if (isWanted(account)) {
       this.current = {
         id,
         account,
-        bytes: bytesOf(tree, inode),
+        bytes: bytesOf(tree, inode) + Buffer.byteLength(path),
         pending: kind === InodeKind.DIRECTORY ? [{ id, after: '' }] : [],
       };
     }

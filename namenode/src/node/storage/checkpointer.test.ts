@@ -95,6 +95,15 @@ test('without room for a new checkpoint, the old one is kept until the disk is n
   assert.equal(checkpointer.problem, undefined);
 });
 
+test('the journal behind a large checkpoint does not keep a disk nearly full', async (t) => {
+  const { first, space, runAt } = soleNamenode(t, 3);
+  await runAt(2);
+  truncateSync(join(first, 'checkpoint-2-0a', LMDB_FILE), 50 * MIB);
+  assert.deepEqual(await runAt(20), [2, 'checkpoint-2-0a']);
+  space.availableBytes = MIB - 1;
+  assert.deepEqual(await runAt(21), [Number.POSITIVE_INFINITY]);
+});
+
 test('a damaged store is given up only for an intact checkpoint from which the journal continues', async (t) => {
   const { first, store, exits, runAt } = soleNamenode(t, 3);
   const [env, target] = [{ disk, clock, log }, join(first, 'state-1-1')];

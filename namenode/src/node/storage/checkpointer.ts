@@ -177,14 +177,18 @@ export class Checkpointer {
     if (this.failure !== undefined && (isInTheWay || !this.canRebuild)) await this.dropLocal();
   }
 
-  /** The journal may grow to the size of the previous checkpoint, which bounds the cost per change (thesis 5.1.2). */
+  /**
+   * The journal may grow to the size of the previous checkpoint, which bounds the cost per change (thesis 5.1.2). On a
+   * nearly full disk it cannot grow, so it would never get there.
+   */
   private async isLocalDue(): Promise<boolean> {
-    const { member, journalBytes, clock } = this.deps;
+    const { member, directories, journalBytes, clock } = this.deps;
     const index = this.usableLocalIndex;
     if (index === undefined || index < this.requiredIndex || this.failure !== undefined) return true;
     const file = await statIfExists(join(this.localPath(index), LMDB_FILE));
     if (index > 0 && Math.abs(clock.nowMs() - (file?.mtimeMs ?? 0)) >= MAX_AGE_MS) return true;
-    const dueBytes = Math.min(Math.max(journalBytes.retained, file?.size ?? 0), journalBytes.max / 4);
+    const allowedBytes = directories.reserve.isLow ? 0 : (file?.size ?? 0);
+    const dueBytes = Math.min(Math.max(journalBytes.retained, allowedBytes), journalBytes.max / 4);
     return member.appliedBytesAfter(index) >= dueBytes;
   }
 

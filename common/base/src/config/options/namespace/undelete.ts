@@ -26,7 +26,7 @@ export const undeleteOptions = {
     type: byteSizeSetting(1),
     default: '8g',
     help:
-      "Maximum space for retained deleted entries in a namenode's store, capped at a tenth of its disk. Above it, " +
+      "Maximum space for retained deleted entries in a namenode's store, capped at 2.5% of its disk. Above it, " +
       'entries are purged early.',
   }),
 };
