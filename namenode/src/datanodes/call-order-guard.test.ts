@@ -8,6 +8,7 @@ function setUp(rfsRelease: string | undefined) {
   const registration = { datanodeID: { datanodeUuid: 'dn' }, rfsRelease } as DatanodeRegistrationProto;
   const origin = (process: number, callId: number) => ({ clientId: Uint8Array.of(process), callId, clientAddress: '' });
   return {
+    order,
     registers: (process: number, callId: number) =>
       order.register(registration, origin(process, callId), () => true) === true,
     admits: (process: number, callId: number) => order.admit(registration, origin(process, callId)) === undefined,
@@ -33,4 +34,16 @@ test('calls are accepted only from the most recently registered process of a dat
 test("the calls of Apache's datanodes are admitted in any order", () => {
   const { registers, admits } = setUp(undefined);
   assert.ok(registers(1, 5) && admits(2, 1));
+});
+
+test('the record of an address is dropped only after no datanode has had the address for half an hour', () => {
+  const { order, registers, admits } = setUp('1.0');
+  assert.ok(registers(1, 5));
+  const isRecordedAfter = (minutes: number, hasDatanode: boolean): boolean => {
+    order.forgetUnused(() => hasDatanode, minutes * 60_000);
+    return !admits(1, 4);
+  };
+  assert.ok(isRecordedAfter(0, false) && isRecordedAfter(30, true) && isRecordedAfter(60, false));
+  assert.ok(isRecordedAfter(89, false));
+  assert.ok(!isRecordedAfter(90, false));
 });

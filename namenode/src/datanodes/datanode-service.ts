@@ -153,6 +153,14 @@ export class DatanodeService {
     return Array.from(this.blocks.datanodes.all(), ({ registration }) => datanodeIdMessage(registration));
   }
 
+  /** Forgets the datanodes that have left the cluster, after their storages. Must be called periodically. */
+  forgetRetired(): void {
+    if (this.storageRecorder.removeDecommissioned()) this.hosts.forgetRetired();
+    const isKnown = (ip: string, xferPort: number): boolean =>
+      this.blocks.datanodes.atAddress(ip, xferPort) !== undefined;
+    this.callOrder.forgetUnused(isKnown, this.clock.monotonicMs());
+  }
+
   /** The names of the live datanodes, by the release that they run. */
   byRelease(): DatanodesOfReleaseProto[] {
     const found = new Map<string, DatanodesOfReleaseProto>();

@@ -79,7 +79,7 @@ test("a decommissioned datanode's storages are found in a table that takes sever
   cluster.blocks.datanodes.setAdminState(datanode, 'DECOMMISSIONED');
   cluster.blocks.expel(datanode);
   cluster.settle();
-  for (const _ of [1, 2]) recorder.removeDecommissioned();
+  assert.deepEqual([recorder.removeDecommissioned(), recorder.removeDecommissioned()], [false, true]);
   commit();
   assert.equal(knownStorages.count, others.length);
 });

@@ -75,24 +75,26 @@ export class KnownStorageRecorder {
 
   /**
    * Removes the storages of decommissioned datanodes that are dead, unless they may hold a missing block. Each call
-   * searches the next part of the table.
+   * searches the next part of the table. Returns false while the search still needs the block manager's dead datanodes.
    */
-  removeDecommissioned(): void {
+  removeDecommissioned(): boolean {
     const { blocks, knownStorages } = this.deps;
-    if (!blocks.knowsAllMissingBlocks || blocks.missingBlocks > 0) return;
     const retired = blocks.datanodeReport('DEAD').filter(({ adminState }) => adminState === 'DECOMMISSIONED');
-    if (retired.length === 0) return;
+    if (retired.length === 0 || !blocks.isPopulatingQueues) return true;
+    if (!blocks.knowsAllMissingBlocks) return false;
+    if (blocks.missingBlocks > 0) return true;
     const uuids = new Set(retired.map(({ uuid }) => uuid));
     const rows = catchStoreCorruption(() => knownStorages.after(this.searchedId, MAX_STORAGES_PER_COMMAND)) ?? [];
     this.searchedId = rows[MAX_STORAGES_PER_COMMAND - 1]?.storageId ?? '';
     const isRetired = (row: KnownStorage | undefined): boolean => row !== undefined && uuids.has(row.datanodeUuid);
     for (const row of rows)
       if (isRetired(row) && this.foundIds.length < MAX_STORAGES_PER_COMMAND) this.foundIds.push(row.storageId);
-    if (this.searchedId !== '') return;
+    if (this.searchedId !== '') return false;
     const removedIds = this.foundIds
       .splice(0)
       .filter((id) => isRetired(catchStoreCorruption(() => knownStorages.find(id))));
     if (removedIds.length > 0) this.propose([], removedIds);
+    return true;
   }
 
   /** After a refusal the table still differs, so the next heartbeat or check proposes the update again. */

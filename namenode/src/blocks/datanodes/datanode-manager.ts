@@ -369,6 +369,15 @@ export class DatanodeManager {
     for (const datanode of [...this.byUuid.values()]) this.wipe(datanode);
   }
 
+  /** Removes the datanode completely. If it registers again, it is a new one. */
+  wipe(datanode: Datanode): void {
+    this.expel(datanode);
+    this.unplace(datanode);
+    this.byUuid.delete(datanode.uuid);
+    this.dead.delete(datanode);
+    this.freeIndexes.push(datanode.index);
+  }
+
   /** Removes the replicas that a dead datanode kept during its maintenance. */
   loseStorages(datanode: Datanode): void {
     for (const storage of datanode.storages.splice(0)) this.listener.indexLost(storage.index);
@@ -437,15 +446,6 @@ export class DatanodeManager {
     else this.loseStorages(datanode);
     this.listener.datanodeLost(datanode);
     datanode.clearWork();
-  }
-
-  /** Removes the datanode completely. */
-  private wipe(datanode: Datanode): void {
-    this.expel(datanode);
-    this.unplace(datanode);
-    this.byUuid.delete(datanode.uuid);
-    this.dead.delete(datanode);
-    this.freeIndexes.push(datanode.index);
   }
 
   private unplace(datanode: Datanode): void {

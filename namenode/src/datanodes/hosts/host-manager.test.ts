@@ -31,7 +31,7 @@ function setUp(t: TestContext, files: { included?: string; excluded?: string }, 
     admission.registered(datanode);
     return datanode;
   };
-  return { directory, passedOver, write, admission, register };
+  return { blocks, directory, passedOver, write, admission, register };
 }
 
 test('without include and exclude lists, every datanode may register and stays in service', async (t) => {
@@ -157,4 +157,29 @@ test('a JSON list with a mistake is refused, and the old one stays valid', async
     assert.equal(refusal.message, `The hosts file ${join(directory, 'included')} is invalid: ${why}`);
   }
   assert.equal(datanode.adminState, 'DECOMMISSION_INPROGRESS');
+});
+
+test('a dead datanode is forgotten if the include list does not admit it, or a day after its decommissioning', async (t) => {
+  const included = '10.0.0.1 10.0.0.2 10.0.0.3';
+  const { admission, blocks, register, write } = setUp(t, {
+    included: `${included} 10.0.0.4 10.0.0.5`,
+    excluded: '10.0.0.1',
+  });
+  await admission.refresh();
+  const nodes = [1, 2, 3, 4, 5].map((host) => register(`10.0.0.${host}`));
+  for (const datanode of nodes.slice(0, 4)) blocks.expel(datanode);
+  const known = (): string => {
+    admission.forgetRetired();
+    return blocks
+      .datanodeReport('ALL')
+      .map(({ registration }) => registration.ipAddr.at(-1))
+      .join('');
+  };
+  for (const datanode of nodes) datanode.lastUpdateMs = systemClock.monotonicMs();
+  assert.equal(known(), '12345');
+  write('included', included);
+  await admission.refresh();
+  assert.equal(known(), '1235');
+  for (const datanode of nodes) datanode.lastUpdateMs -= 86_400_001;
+  assert.equal(known(), '235');
 });

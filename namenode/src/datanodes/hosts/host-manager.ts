@@ -11,6 +11,9 @@ import { EMPTY_HOST_LISTS, type HostLists } from './hosts.js';
  */
 export type AdminStateRequest = 'decommissioned' | number | null;
 
+/** A dead datanode that was taken out of service for good is listed for this long after its last heartbeat. */
+const RETIREMENT_MS = 86_400_000;
+
 /** Reads the lists again. */
 export type HostListReader = () => Promise<HostLists | Failure>;
 
@@ -58,6 +61,19 @@ export class HostManager {
   setRequested(requested: ReadonlyMap<string, AdminStateRequest>): void {
     this.requested = requested;
     this.apply(this.lists);
+  }
+
+  /**
+   * Forgets the dead datanodes that are not expected to return: those that the include list does not admit, which HDFS
+   * no longer reports either (DatanodeManager.getDatanodeListForReport), and decommissioned ones after a day.
+   */
+  forgetRetired(): void {
+    const nowMs = this.clock.monotonicMs();
+    for (const datanode of this.blocks.datanodeReport('DEAD')) {
+      const { ipAddr, xferPort } = datanode.registration;
+      const hasLeft = datanode.decommissioning && datanode.isStale(nowMs, RETIREMENT_MS);
+      if (hasLeft || !this.admits(ipAddr, xferPort)) this.blocks.datanodes.wipe(datanode);
+    }
   }
 
   /** Whether the lists themselves take a datanode out of service. `name` is its "ip:port". */

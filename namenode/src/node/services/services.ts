@@ -104,7 +104,7 @@ export class Services {
       every(2000, () => this.adminStates.refresh()),
       every(2000, () => routing.callQueue.setThrottles(readUserRateLimits(machine.tree))),
       every(2000, () => active.lostIds.check(clock.monotonicMs())),
-      every(2000, () => datanodes.storageRecorder.removeDecommissioned()),
+      every(2000, () => datanodes.service.forgetRetired()),
       every(2000, () => clients.cacheMonitor.tick()),
       every(tickIntervalMs, runtime.wakeBlocks),
       every(config.leaseRecheckMs, () => active.leaseMonitor.check()),
