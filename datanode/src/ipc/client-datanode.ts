@@ -67,7 +67,6 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
       void respondWithResult(call, async () => ({
         outcome: await requireInitialized(node.rewriter()).share(blockFromProto(block), blockFromProto(source)),
       })),
-    ...reconfigurationCalls(node.settings),
     submitDiskBalancerPlan: noDiskBalancer,
     cancelDiskBalancerPlan: noDiskBalancer,
     queryDiskBalancerPlan: noDiskBalancer,
@@ -79,6 +78,10 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
   });
   table.add(protocols.clientDatanode, {
     ...adminCalls,
+    ...restrictToPrivilegedUsers<typeof protocols.reconfiguration.methods>(
+      node.reconfigurers,
+      reconfigurationCalls(node.settings),
+    ),
     getReplicaVisibleLength: (call, { block }) =>
       void respondWithResult(call, async () => {
         const store = requireReplicaStore(node);

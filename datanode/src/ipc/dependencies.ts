@@ -14,6 +14,8 @@ export interface IpcDeps {
   readonly access: BlockAccessControl;
   /** Authorizes administrative commands. */
   readonly superusers: ServicePolicy;
+  /** Who may use `dfsadmin -reconfig`. */
+  readonly reconfigurers: ServicePolicy;
   /** Authorizes calls from other datanodes, which are made for block recovery. */
   readonly datanodes: ServicePolicy;
   readonly settings: Reconfiguration;

@@ -19,8 +19,7 @@ const config = loadConfig(datanodeOptions, { system: { 'user.name': TEST_SUPERUS
 
 function gateFor(...users: readonly string[]): ServicePolicy {
   return {
-    isOpenTo: (user) => users.includes(user),
-    authorize: (user, done) => done(users.includes(user) ? undefined : superuserRefusal(user)),
+    authorize: ({ user }, done) => done(users.includes(user) ? undefined : superuserRefusal(user)),
   };
 }
 
@@ -82,6 +81,7 @@ export class IpcFixture {
       store: () => (this.registered ? this.replicas.store : null),
       access: createTestAccessControl({}, systemClock, () => undefined),
       superusers: gateFor(TEST_SUPERUSER),
+      reconfigurers: gateFor(TEST_SUPERUSER),
       datanodes: gateFor(TEST_SUPERUSER, TEST_DATANODE_USER),
       settings: new Reconfiguration({
         config,

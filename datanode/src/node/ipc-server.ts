@@ -1,7 +1,7 @@
 import { parseAddress, requireAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
-import { ProtocolTable, RpcServer, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
+import { ProtocolTable, protocols, RpcServer, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
 import {
   datanodeAccessList,
   datanodeOnlyPolicy,
@@ -41,11 +41,15 @@ export async function openIpcServer(
   const steps = { [options.dataDirs.key]: (newer: Config) => useVolumes(newer, data.pool, namenodes) };
   const reconfiguration = new Reconfiguration({ config, options, reread, clock, log, steps });
   lifecycle.add('reconfiguration', () => reconfiguration.idle());
+  // Like Apache's datanode, this datanode reads the service ACLs and proxy user rules only at startup.
+  const acls = await ServiceAcls.open(config, groups, log);
+  const operators = superuserPolicy(groups, superusers);
   const ipcNode: IpcDeps = {
     access,
     store: () => namenodes.store,
     rewriter: () => data.pool?.rewriter ?? null,
-    superusers: superuserPolicy(groups, superusers),
+    superusers: operators,
+    reconfigurers: acls.namedOr(operators, protocols.reconfiguration.name),
     datanodes: datanodeOnlyPolicy(
       groups,
       superusers,
@@ -61,19 +65,22 @@ export async function openIpcServer(
   };
   const rpc = await lifecycle.open(
     'rpc server',
-    () => listenRpc(base, address, ipcNode),
+    () => listenRpc(base, address, ipcNode, acls),
     (opened) => new Promise<void>((closed) => opened.close(closed)),
   );
   return { host: address.host, port: rpc.port };
 }
 
-async function listenRpc(base: DatanodeBaseServices, { host, port }: Address, node: IpcDeps): Promise<RpcServer> {
+async function listenRpc(
+  base: DatanodeBaseServices,
+  { host, port }: Address,
+  node: IpcDeps,
+  acls: ServiceAcls,
+): Promise<RpcServer> {
   const { config, groups, failedLogins } = base;
   const { clock, log, credentials } = base.env;
   const limits = rpcLimitsFrom(config);
-  // Like Apache's datanode, this datanode reads the proxy user rules and service ACLs only at startup.
   const { authorize } = await Impersonation.open(config, groups, log);
-  const acls = await ServiceAcls.open(config, groups, log);
   const security = rpcSecurityOptions(config, {
     kind: 'datanode',
     host: hostNameOf(config),

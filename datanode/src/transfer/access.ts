@@ -132,6 +132,12 @@ export class BlockAccessControl {
     return this.check({ ...EMPTY_TOKEN, identifier, password }, access, client);
   }
 
+  /** True if the token with this identifier has expired or was revoked. */
+  hasEnded(identifier: Uint8Array): boolean {
+    const found = this.lookUp(identifier);
+    return found instanceof BlockTokenRefusal || this.keys?.isRevoked(found.id, this.settings.revocations) === true;
+  }
+
   /** The token with this identifier, for a login with DIGEST-MD5. */
   lookUp(identifier: Uint8Array): ReturnType<BlockKeys['lookUp']> {
     return this.keys?.lookUp(identifier) ?? NOT_REGISTERED;

@@ -3,6 +3,7 @@ import type { Identity } from '@rfs/protocol/service';
 import {
   type GroupMapping,
   isSuperuser,
+  type LookupRequester,
   type ServicePolicy,
   type SuperuserRule,
   superuserPolicy,
@@ -45,12 +46,13 @@ export class CallerResolver {
   }
 
   /** Looks up the user's groups. `done` may be called at once. */
-  resolve(user: string, done: (caller: Caller | Failure) => void): void {
-    this.groups.resolve(user, (groups) => {
+  resolve(user: string, done: (caller: Caller | Failure) => void, requester?: LookupRequester): void {
+    const found = (groups: readonly string[] | Failure): void => {
       if (!isFailure(groups)) done(this.cached(user) ?? this.make(user, groups));
       // The superuser needs no groups, and must be able to work while they are unknown.
       else done(user === this.rule.owner ? this.make(user, []) : groups);
-    });
+    };
+    this.groups.resolve(user, found, requester);
   }
 
   /**
@@ -70,7 +72,7 @@ export class CallerResolver {
           ? this.gate.admitRead(caller, clientAddress, operation)
           : caller,
       );
-    if (groups === undefined) this.resolve(user, admit);
+    if (groups === undefined) this.resolve(user, admit, identity);
     else admit(this.make(user, groups));
   }
 

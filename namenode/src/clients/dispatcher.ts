@@ -67,7 +67,7 @@ export class ClientCallDispatcher {
     const { user, groups, receivedMs } = context;
     const caller = groups === undefined ? deps.callers.cached(user, receivedMs) : deps.callers.make(user, groups);
     if (caller !== undefined) this.start(method, call, request, context, caller, sink);
-    else deps.callers.resolve(user, (resolved) => this.start(method, call, request, context, resolved, sink));
+    else deps.callers.resolve(user, (resolved) => this.start(method, call, request, context, resolved, sink), context);
   }
 
   private start(

@@ -1,4 +1,4 @@
-import type { Protocol } from '@rfs/protocol/rpc';
+import { ANY_REQUEST_BYTES, type Protocol } from '@rfs/protocol/rpc';
 import type { CallContext, ClientMethod } from '@rfs/protocol/service';
 import { type ForwardedCallProto, ForwardProtocolMethods } from '../generated/forward.js';
 
@@ -7,6 +7,7 @@ export const forwardProtocol: Protocol<typeof ForwardProtocolMethods> = {
   name: 'rfs.namenode.ForwardProtocol',
   version: 1,
   methods: ForwardProtocolMethods,
+  largeRequests: { forward: ANY_REQUEST_BYTES, touchAccessTimes: ANY_REQUEST_BYTES },
 };
 
 /**

@@ -3,6 +3,9 @@ import protobuf from 'protobufjs';
 import { type ProtoFile, type ProtoModel, typeScriptNameOf } from './model.js';
 import { fieldTypeMappingOf } from './scalars.js';
 
+/** Estimates of the memory of decoded values in V8, apart from the content of strings and bytes (ByteReader.allocate). */
+const HEAP_BYTES = { message: 24, field: 16, list: 32, listItem: 12, string: 24, bytes: 200 };
+
 /** The TypeScript text of one .proto file's codecs. */
 export function emitFile(model: ProtoModel, file: ProtoFile): string {
   const body = [
@@ -156,7 +159,12 @@ function emitDecode(name: string, fields: protobuf.Field[]): string {
         `  if ($${field.name} === undefined) throw new MalformedBytes('${name} without its required ${field.name}');`,
     );
   const result = fields.map((field) => `${field.name}: $${field.name}`).join(', ');
+  const heapBytes = fields.reduce(
+    (sum, field) => sum + HEAP_BYTES[field.repeated ? 'list' : 'field'],
+    HEAP_BYTES.message,
+  );
   return `export function decode${name}(r: ByteReader, end: number): ${name} {
+  r.allocate(${heapBytes});
 ${locals.join('\n')}
   while (r.offset < end) {
     const tag = r.varint32();
@@ -177,22 +185,30 @@ function emitCase(field: protobuf.Field): string {
   const local = `$${field.name}`;
   const label = (field.id << 3) | kind.wireType;
   if (field.resolvedType instanceof protobuf.Enum) return emitEnumCase(field, field.resolvedType);
-  if (!field.repeated) return `      case ${label}:\n        ${local} = ${kind.read};\n        break;\n`;
-  const single = `      case ${label}:\n        ${local}.push(${kind.read});\n        break;\n`;
+  const allocate = emitAllocation(field);
+  if (!field.repeated) return `      case ${label}:\n        ${allocate}${local} = ${kind.read};\n        break;\n`;
+  const single = `      case ${label}:\n        ${allocate}${local}.push(${kind.read});\n        break;\n`;
   if (kind.wireType === 2) return single;
   return `${single}      case ${(field.id << 3) | 2}: {
         const stop = r.delimitedEnd();
-        while (r.offset < stop) ${local}.push(${kind.read});
+        while (r.offset < stop) { ${allocate}${local}.push(${kind.read}); }
         break;
       }
 `;
 }
 
+/** The statement that accounts for a value, unless the estimate for its message covers it. */
+function emitAllocation({ type, repeated }: protobuf.Field): string {
+  const item = repeated ? HEAP_BYTES.listItem + (type === 'string' ? HEAP_BYTES.string : 0) : 0;
+  const heapBytes = item + (type === 'bytes' ? HEAP_BYTES.bytes : 0);
+  return heapBytes === 0 ? '' : `r.allocate(${heapBytes}); `;
+}
+
 /** Values that the enum does not have are ignored, as proto2 requires: the field then counts as absent. */
 function emitEnumCase(field: protobuf.Field, declared: protobuf.Enum): string {
-  const take = field.repeated ? `$${field.name}.push(value)` : `$${field.name} = value`;
+  const take = field.repeated ? `{ ${emitAllocation(field)}$${field.name}.push(value); }` : `$${field.name} = value;`;
   const read = (indent: string): string =>
-    `${indent}const value = r.varint32();\n${indent}if (is${typeScriptNameOf(declared)}(value)) ${take};\n`;
+    `${indent}const value = r.varint32();\n${indent}if (is${typeScriptNameOf(declared)}(value)) ${take}\n`;
   const single = `      case ${field.id << 3}: {\n${read('        ')}        break;\n      }\n`;
   if (!field.repeated) return single;
   return `${single}      case ${(field.id << 3) | 2}: {

@@ -33,8 +33,8 @@ export interface DfsClientPoolOptions {
 
 const IDLE_TIMEOUT_MS = 60_000;
 /**
- * A namenode checks a token only when a connection begins. So a client takes new requests only for this long, and a token
- * that was cancelled or has expired stops working.
+ * Apache's namenode checks a token only when a connection begins. So a client takes new requests only for this long, and a
+ * token that was cancelled or has expired stops working.
  */
 const TOKEN_CHECK_MS = 10_000;
 /** With more clients, unused ones are closed at once. Unauthenticated clients can invent any number of tokens. */

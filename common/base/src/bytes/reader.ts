@@ -10,6 +10,9 @@ export class MalformedBytes extends Error {
   override readonly name = 'MalformedBytes';
 }
 
+/** The decoded form of a message would take more memory than its reader allows. */
+export class HeapLimitExceeded extends MalformedBytes {}
+
 const TWO_27 = 2 ** 27;
 const TWO_28 = 2 ** 28;
 const TWO_32 = 4294967296;
@@ -22,6 +25,8 @@ export class ByteReader {
   buffer: Buffer;
   offset: number;
   end: number;
+  /** The memory that decoders may still use for objects. Two bytes of input can become an object of hundreds. */
+  heapBytesLeft = Number.POSITIVE_INFINITY;
   /** A view of `buffer`, created on first use: most readers of small rows never need it. */
   private lazyView: DataView | null = null;
   private low = 0;
@@ -47,6 +52,12 @@ export class ByteReader {
     const rest = Buffer.allocUnsafeSlow(this.end - this.offset);
     this.buffer.copy(rest, 0, this.offset, this.end);
     this.reset(rest);
+  }
+
+  /** Decoders call this with an estimate of the memory that they are about to use. Throws HeapLimitExceeded. */
+  allocate(heapBytes: number): void {
+    this.heapBytesLeft -= heapBytes;
+    if (this.heapBytesLeft < 0) throw new HeapLimitExceeded('a message has too many items');
   }
 
   private get view(): DataView {

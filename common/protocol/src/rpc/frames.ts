@@ -7,8 +7,11 @@ export interface FrameSink {
   frame(buffer: Buffer, start: number, end: number, own: boolean): boolean;
   /** The memory of an unfinished frame in a stream that the frames carry. */
   readonly heldBytes?: number;
+  /** The length of that frame. */
+  readonly expectedBytes?: number;
 }
 
+const NO_SINK: FrameSink = { frame: () => false };
 const FIRST_PIECE_BYTES = 65536;
 /**
  * When this fraction of a frame has arrived, memory for the whole frame is allocated. Copying more would block the
@@ -39,6 +42,17 @@ export class FrameReader {
   /** The memory of unfinished frames. */
   get heldBytes(): number {
     return (this.partial?.length ?? 0) + (this.sink.heldBytes ?? 0);
+  }
+
+  /** The announced length of the longest unfinished frame; 0 if there is none. */
+  get expectedBytes(): number {
+    return Math.max(this.partial === null ? 0 : this.length, this.sink.expectedBytes ?? 0);
+  }
+
+  /** Frees unfinished frames, and ignores the rest of the stream. */
+  discard(): void {
+    this.partial = null;
+    this.sink = NO_SINK;
   }
 
   /**

@@ -35,9 +35,19 @@ export interface Protocol<Methods extends RpcMethodSet> {
    * call.
    */
   readonly keepsBytes?: readonly string[];
-  /** A longer request closes the connection before it is decoded. Without it, only the limit for frames applies. */
-  readonly maxRequestBytes?: number;
+  /**
+   * The longest request of the methods that need more than {@link DEFAULT_REQUEST_BYTES}, in bytes. It applies only to
+   * callers who may use the method.
+   */
+  readonly largeRequests?: Readonly<Record<string, number>>;
 }
+
+/** The longest request of a method, with its headers, unless its protocol declares otherwise. Two of the longest paths fit. */
+export const DEFAULT_REQUEST_BYTES = 256 << 10;
+/** For a request that only ipc.maximum.data.length limits. Ordinary users must not be able to use its method. */
+export const ANY_REQUEST_BYTES = Number.POSITIVE_INFINITY;
+/** For a request with a list of paths, datanodes or blocks, or with extended attributes. */
+const LIST_REQUEST_BYTES = 4 << 20;
 
 /** Declares a protocol and its calls. */
 function defineProtocol<Methods extends RpcMethodSet>(name: string, methods: Methods, version = 1): Protocol<Methods> {
@@ -48,18 +58,33 @@ function defineProtocol<Methods extends RpcMethodSet>(name: string, methods: Met
 export const protocols = {
   client: {
     ...defineProtocol('org.apache.hadoop.hdfs.protocol.ClientProtocol', ClientNamenodeProtocolMethods),
-    // The limit for frames is made for block reports. Decoding such a request would stop a namenode for seconds.
-    maxRequestBytes: 4 << 20,
+    largeRequests: {
+      addBlock: LIST_REQUEST_BYTES,
+      concat: LIST_REQUEST_BYTES,
+      getAdditionalDatanode: LIST_REQUEST_BYTES,
+      getBatchedListing: LIST_REQUEST_BYTES,
+      getXAttrs: LIST_REQUEST_BYTES,
+      reportBadBlocks: LIST_REQUEST_BYTES,
+      rfsPublish: LIST_REQUEST_BYTES,
+      setXAttr: LIST_REQUEST_BYTES,
+    },
   },
   datanode: {
     ...defineProtocol('org.apache.hadoop.hdfs.server.protocol.DatanodeProtocol', DatanodeProtocolMethods),
     keepsBytes: ['blockReport'],
+    largeRequests: {
+      blockReceivedAndDeleted: ANY_REQUEST_BYTES,
+      blockReport: ANY_REQUEST_BYTES,
+      cacheReport: ANY_REQUEST_BYTES,
+      reportBadBlocks: 4 * LIST_REQUEST_BYTES,
+      sendHeartbeat: 4 * LIST_REQUEST_BYTES,
+    },
   },
   namenode: defineProtocol('org.apache.hadoop.hdfs.server.protocol.NamenodeProtocol', NamenodeProtocolMethods),
-  clientDatanode: defineProtocol(
-    'org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol',
-    ClientDatanodeProtocolMethods,
-  ),
+  clientDatanode: {
+    ...defineProtocol('org.apache.hadoop.hdfs.protocol.ClientDatanodeProtocol', ClientDatanodeProtocolMethods),
+    largeRequests: { rfsDescribeReplicas: LIST_REQUEST_BYTES },
+  },
   interDatanode: defineProtocol(
     'org.apache.hadoop.hdfs.server.protocol.InterDatanodeProtocol',
     InterDatanodeProtocolMethods,

@@ -50,8 +50,10 @@ export interface CallContext extends Identity {
    * PERF: reading the clock takes as long as decoding a path, and several components need a time for each call.
    */
   readonly receivedMs?: number;
-  /** The length of the encoded request, if the endpoint knows it. It is not forwarded. */
+  /** The memory that the request takes, if the endpoint knows it. It is not forwarded. */
   readonly requestBytes?: number;
+  /** True when the client has disconnected, if the endpoint can tell. It is not forwarded. */
+  isGone?(): boolean;
   /** The span of the call; undefined when it is not traced. */
   readonly span?: Span | undefined;
   /**

@@ -9,6 +9,8 @@ export type TokenOwner = Pick<Identity, 'user' | 'realUser' | 'groups'>;
 export interface ValidToken {
   readonly owner: TokenOwner;
   readonly password: Uint8Array;
+  /** The expiry of a stateless token, in ms since 1970. Afterwards it may only finish the transfers that have begun. */
+  readonly transfersOnlyAfterMs?: number | undefined;
 }
 
 /**

@@ -118,11 +118,16 @@ export class BlockKeys {
     if (found instanceof BlockTokenRefusal) return found;
     const { id, password } = found;
     if (!isSamePassword(token.password, password)) return FORGED;
-    const issuedMs = id.expiryMs - this.latest.tokenLifeTime;
-    const users = id.grant === undefined ? [] : [id.user, id.grant.realUser ?? id.user];
-    if (users.some((user) => revocations?.covers(user, issuedMs))) return REVOKED;
+    if (this.isRevoked(id, revocations)) return REVOKED;
     const problem = whyNotAllowed(id, access);
     return problem === undefined ? undefined : new BlockTokenRefusal('not_allowed', `Block token ${problem}`);
+  }
+
+  /** True if the tokens of the token's user, or of its proxy user, were revoked after it was issued. */
+  isRevoked(id: BlockTokenIdentifier, revocations: TokenRevocations | undefined): boolean {
+    const issuedMs = id.expiryMs - this.latest.tokenLifeTime;
+    const users = id.grant === undefined ? [] : [id.user, id.grant.realUser ?? id.user];
+    return users.some((user) => revocations?.covers(user, issuedMs));
   }
 
   /** The password of an identifier that has not expired. Knowing the password is equivalent to having the token. */

@@ -5,7 +5,7 @@ import { splitCommaList } from '@rfs/base/text';
  * separated by commas. An asterisk means everybody.
  */
 export class UserGroupAccessList {
-  private readonly allowsEveryone: boolean;
+  readonly allowsEveryone: boolean;
   private readonly users: readonly string[];
   private readonly groups: readonly string[];
 

@@ -1,4 +1,3 @@
-import { RingBuffer } from '@rfs/base/collections';
 import type { Failure } from '@rfs/base/failure';
 
 /**
@@ -7,24 +6,11 @@ import type { Failure } from '@rfs/base/failure';
  */
 export type GroupLookup = (user: string, done: (groups: readonly string[] | Failure) => void) => void;
 
-/** A large job can bring many new users at once, and the machine has other work too. */
-const MAX_RUNNING = 8;
-
-/** Runs only a few lookups at the same time. */
-export function limitConcurrentLookups(lookup: GroupLookup): GroupLookup {
-  // Each connection has one user, so there are never more waiting lookups than connections.
-  const waiting = new RingBuffer<() => void>();
-  let running = 0;
-  const run: GroupLookup = (user, done) => {
-    running++;
-    lookup(user, (groups) => {
-      running--;
-      waiting.shift()?.();
-      done(groups);
-    });
-  };
-  return (user, done) => {
-    if (running < MAX_RUNNING) run(user, done);
-    else waiting.push(() => run(user, done));
-  };
+/** The caller whose request needs a lookup. */
+export interface LookupRequester {
+  readonly user: string;
+  /** If there is one, the lookup counts for this user, because the other name is freely chosen. */
+  readonly realUser?: string | undefined;
+  /** True when the caller has disconnected. */
+  isGone?(): boolean;
 }

@@ -19,7 +19,7 @@ export class Impersonation {
 
   static async open(config: Config, groups: GroupMapping, log: Logger): Promise<Impersonation> {
     const rules = await rulesOf(config, log);
-    return new Impersonation(new ProxyUsers(rules, (user, done) => groups.resolve(user, done)), log);
+    return new Impersonation(new ProxyUsers(rules, (...request) => groups.resolve(...request)), log);
   }
 
   /** For every endpoint that receives calls. */

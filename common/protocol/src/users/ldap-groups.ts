@@ -14,7 +14,7 @@ import { connectTcp, connectTls } from '@rfs/base/network';
 import { passwordOf, trustedCertificatesOf } from '@rfs/base/tls';
 import type { Entry } from 'ldapts';
 import { failure } from '../exceptions/index.js';
-import { type GroupLookup, limitConcurrentLookups } from './group-lookup.js';
+import type { GroupLookup } from './group-lookup.js';
 import { type LdapEntry, LdapGroupSearch, type LdapSearch } from './ldap-search.js';
 
 /** The longest delay of Node's timers. */
@@ -110,5 +110,5 @@ export function createLdapGroupLookup(config: Config, logger: Logger): GroupLook
       `The groups of ${user} are unknown because the LDAP lookup failed. See the server's log for the cause`,
     );
   };
-  return limitConcurrentLookups((user, done) => void lookUp(user).then(done));
+  return (user, done) => void lookUp(user).then(done);
 }

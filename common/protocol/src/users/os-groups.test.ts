@@ -65,16 +65,3 @@ test('nobody gets a group by a space in a name, or by a name that is the uid of 
   }
   for (const user of ['0', '+0', ' 0']) assert.deepEqual(await request(createOsGroupLookup({ logger }), user), []);
 });
-
-test('for many new users, only a few look-ups run at a time, and all get their response', async (t) => {
-  const { logger } = setUp();
-  // Each process creates a file while it runs, and prints how many such files there are.
-  const marks = mkdtempSync(join(tmpdir(), 'rfs-groups-'));
-  t.after(() => rmSync(marks, { recursive: true }));
-  const command = script(t, `touch ${marks}/$$; echo uid=1 gid=$(ls ${marks} | wc -l); rm ${marks}/$$`);
-  const lookup = createOsGroupLookup({ logger, command });
-  const responses = await Promise.all(Array.from({ length: 40 }, (_, i) => request(lookup, `user${i}`)));
-  const running = responses.map(([count]) => Number(count));
-  assert.equal(running.length, 40);
-  assert.ok(Math.min(...running) >= 1 && Math.max(...running) <= 8, running.join(' '));
-});

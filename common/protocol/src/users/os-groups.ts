@@ -1,7 +1,7 @@
 import { execFile } from 'node:child_process';
 import type { Logger } from '@rfs/base/log';
 import { failure } from '../exceptions/index.js';
-import { type GroupLookup, limitConcurrentLookups } from './group-lookup.js';
+import type { GroupLookup } from './group-lookup.js';
 
 export interface OsGroupsOptions {
   readonly logger: Logger;
@@ -21,7 +21,7 @@ const DEFAULT_TIMEOUT_MS = 10_000;
  */
 export function createOsGroupLookup(options: OsGroupsOptions): GroupLookup {
   const { logger, timeoutMs = DEFAULT_TIMEOUT_MS, command = 'id' } = options;
-  const request = limitConcurrentLookups((user, done) => {
+  const request: GroupLookup = (user, done) => {
     const settings = { timeout: timeoutMs, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' } as const;
     execFile(command, ['--', user], settings, (error, output) => {
       if (error === null) done(groupsIn(output, user));
@@ -33,7 +33,7 @@ export function createOsGroupLookup(options: OsGroupsOptions): GroupLookup {
         done(failure('IOException', `The groups of ${user} are unknown because "id" failed. See the server's log`));
       }
     });
-  });
+  };
   return (user, done) => {
     if (user === '' || user.startsWith('-') || user.includes('\0')) done([]);
     else request(user, done);

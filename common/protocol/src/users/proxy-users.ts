@@ -1,6 +1,7 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '../exceptions/index.js';
-import type { GroupLookup } from './group-lookup.js';
+import type { LookupRequester } from './group-lookup.js';
+import type { GroupMapping } from './groups.js';
 import type { MachineList } from './machine-list.js';
 
 /** The settings hadoop.proxyuser.NAME.* of one user. Without `machines` they may not act for others from anywhere. */
@@ -19,6 +20,7 @@ export type ProxyUserAuthorizer = (
   realUser: string,
   address: string,
   done: (denied: Failure | undefined) => void,
+  requester?: LookupRequester,
 ) => void;
 
 const ANY = '*';
@@ -26,13 +28,13 @@ const ANY = '*';
 /** Which users may act for which others, and from where (ProxyUsers, DefaultImpersonationProvider). */
 export class ProxyUsers {
   private rules: ReadonlyMap<string, ProxyUserRule>;
-  private readonly groupsOf: GroupLookup;
+  private readonly groupsOf: GroupMapping['resolve'];
 
   /**
    * @param rules the rules by the name of the user who acts for others
    * @param groupsOf called only when the rule allows groups and does not allow the user by name
    */
-  constructor(rules: ReadonlyMap<string, ProxyUserRule>, groupsOf: GroupLookup) {
+  constructor(rules: ReadonlyMap<string, ProxyUserRule>, groupsOf: GroupMapping['resolve']) {
     this.rules = rules;
     this.groupsOf = groupsOf;
   }
@@ -42,7 +44,7 @@ export class ProxyUsers {
     this.rules = rules;
   }
 
-  readonly authorize: ProxyUserAuthorizer = (user, realUser, address, done) => {
+  readonly authorize: ProxyUserAuthorizer = (user, realUser, address, done, requester = { user, realUser }) => {
     const rule = this.rules.get(realUser);
     const refuse = (): void =>
       done(failure('AuthorizationException', `User: ${realUser} is not allowed to impersonate ${user}`));
@@ -62,11 +64,15 @@ export class ProxyUsers {
     if (isAny(users) || isAny(groups) || users.includes(user)) finish();
     else if (groups.length === 0) refuse();
     else {
-      this.groupsOf(user, (own) => {
-        if (isFailure(own)) done(own);
-        else if (own.some((group) => groups.includes(group))) finish();
-        else refuse();
-      });
+      this.groupsOf(
+        user,
+        (own) => {
+          if (isFailure(own)) done(own);
+          else if (own.some((group) => groups.includes(group))) finish();
+          else refuse();
+        },
+        requester,
+      );
     }
   };
 }

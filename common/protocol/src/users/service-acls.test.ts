@@ -2,9 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { loadConfig, namenodeOptions } from '@rfs/base/config';
 import { silentLogger } from '@rfs/base/log';
+import { superuserRefusal } from '../exceptions/index.js';
 import { protocols } from '../rpc/index.js';
 import type { Identity } from '../service/index.js';
 import { ServiceAcls } from './service-acls.js';
+import type { ServicePolicy } from './service-policy.js';
 
 const from = { realUser: undefined, clientAddress: '10.0.0.1' };
 const datanode = { ...from, user: 'dn', authMethod: 'KERBEROS', principal: 'dn/one@R' } as const;
@@ -37,14 +39,14 @@ const TABLE: Record<keyof typeof protocols, readonly [callers: readonly string[]
   getUserMappings: [EVERYBODY, 'get.user.mappings'],
 };
 
-async function allowed(protocol: string, settings: Record<string, string> = {}): Promise<string[]> {
+function open(settings: Record<string, string>): Promise<ServiceAcls> {
   const secure = { 'hadoop.security.authentication': 'kerberos', 'dfs.datanode.kerberos.principal': 'dn/_HOST@R' };
   const config = loadConfig(namenodeOptions, { properties: { ...secure, ...settings }, system: { 'user.name': 'x' } });
-  const acls = await ServiceAcls.open(
-    config,
-    { resolve: (user, done) => done(user === 'alice' ? ['staff'] : []) },
-    silentLogger,
-  );
+  return ServiceAcls.open(config, { resolve: (user, done) => done(user === 'alice' ? ['staff'] : []) }, silentLogger);
+}
+
+async function allowed(protocol: string, settings: Record<string, string> = {}): Promise<string[]> {
+  const acls = await open(settings);
   const names: string[] = [];
   for (const [name, caller] of Object.entries(CALLERS))
     acls.check(caller, protocol, (refusal) => refusal ?? names.push(name));
@@ -79,5 +81,25 @@ test('users, groups and hosts are allowed and blocked, by default or for one pro
       callers,
     );
     assert.deepEqual(await allowed(protocols.client.name, settings), EVERYBODY);
+  }
+});
+
+test("a refresh needs a superuser, unless the protocol's own ACL names the caller", async () => {
+  const superusers: ServicePolicy = {
+    authorize: ({ user }, done) => done(user === 'hdfs' ? undefined : superuserRefusal(user)),
+  };
+  const cases: [key: string, list: string, isOn: boolean, callers: string[]][] = [
+    ['refresh.callqueue.protocol', 'rfs staff', true, ['alice', 'superuser', 'proxied', 'member']],
+    ['refresh.callqueue.protocol', 'rfs staff', false, ['superuser']],
+    ['refresh.callqueue.protocol', '*', true, ['superuser']],
+    ['service.authorization.default', 'rfs staff', true, ['superuser']],
+  ];
+  for (const [key, list, isOn, expected] of cases) {
+    const acls = await open({ [`security.${key}.acl`]: list, 'hadoop.security.authorization': String(isOn) });
+    const policy = acls.namedOr(superusers, protocols.refreshCallQueue.name);
+    const names: string[] = [];
+    for (const [name, caller] of Object.entries(CALLERS))
+      policy.authorize(caller, (refusal) => refusal ?? names.push(name));
+    assert.deepEqual(names, expected, `${key}=${list}`);
   }
 });

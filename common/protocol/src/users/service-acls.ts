@@ -9,6 +9,7 @@ import { UserGroupAccessList } from './access-list.js';
 import type { GroupMapping } from './groups.js';
 import { resolveMachineList, tryReloadConfig } from './impersonation.js';
 import type { MachineList } from './machine-list.js';
+import type { ServiceCaller, ServicePolicy } from './service-policy.js';
 
 /** Every protocol of a client port, with NAME of its settings security.NAME.acl (HDFSPolicyProvider). */
 const SERVICES: Readonly<Record<string, string>> = {
@@ -31,6 +32,8 @@ const ONLY_FOR_DATANODES: readonly string[] = ['datanode.protocol', 'inter.datan
 const DEFAULT = 'service.authorization.default';
 
 interface ServiceAcl {
+  /** True if the protocol has a list of its own that names users or groups. */
+  readonly namesUsers: boolean;
   readonly users: UserGroupAccessList;
   readonly blockedUsers: UserGroupAccessList;
   readonly hosts: MachineList;
@@ -84,7 +87,7 @@ export class ServiceAcls {
   }
 
   /** Calls `done` once, now or later, with an AuthorizationException if the caller may not use the protocol. */
-  check(caller: Identity, protocol: string, done: (refusal: Failure | undefined) => void): void {
+  check(caller: ServiceCaller, protocol: string, done: (refusal: Failure | undefined) => void): void {
     const refuse = (who: string, why: string): void =>
       done(failure('AuthorizationException', `${who} is not authorized for protocol interface ${protocol}${why}`));
     const { user, realUser, principal, authMethod, clientAddress } = caller;
@@ -110,6 +113,21 @@ export class ServiceAcls {
     }
   }
 
+  /**
+   * The policy for calls that refresh or reconfigure: superusers, and the users whom the protocol's own ACL names. An
+   * asterisk grants nothing, because Hadoop's sample hadoop-policy.xml has one for every protocol.
+   */
+  namedOr(superusers: ServicePolicy, protocol: string): ServicePolicy {
+    this.assertKnown(protocol);
+    return {
+      authorize: (caller, done) => {
+        if (this.table?.get(SERVICES[protocol] ?? '')?.namesUsers !== true) superusers.authorize(caller, done);
+        else
+          this.check(caller, protocol, (refusal) => (refusal ? superusers.authorize(caller, done) : done(undefined)));
+      },
+    };
+  }
+
   private isDatanode({ authMethod, principal, realUser }: Identity): boolean {
     if (authMethod === 'CERTIFICATE') return true;
     return realUser === undefined && principal !== undefined && isDatanodePrincipal(this.config, principal);
@@ -119,12 +137,13 @@ export class ServiceAcls {
    * Looks up groups only if an ACL depends on them, so that datanodes are not declared dead while group lookups fail.
    */
   private withGroups(
-    { user, groups }: Identity,
+    caller: ServiceCaller,
     acl: ServiceAcl,
     done: (groups: readonly string[] | Failure) => void,
   ): void {
+    const { user, groups } = caller;
     const matter = acl.blockedUsers.hasGroups || (acl.users.hasGroups && !acl.users.names(user));
-    if (groups === undefined && matter) this.groups.resolve(user, done);
+    if (groups === undefined && matter) this.groups.resolve(user, done, caller);
     else done(groups ?? []);
   }
 }
@@ -138,16 +157,16 @@ async function tableOf(config: Config, log: Logger): Promise<AclTable> {
   };
   const machines = (text: string): Promise<MachineList> =>
     resolveMachineList(text.split(/\s*,\s*/).filter(Boolean), log);
-  const entries = [...new Set(Object.values(SERVICES))].map(
-    async (name): Promise<[string, ServiceAcl]> => [
-      name,
-      {
-        users: new UserGroupAccessList(setting(options.serviceUsers, name, '*')),
-        blockedUsers: new UserGroupAccessList(setting(options.serviceBlockedUsers, name, '')),
-        hosts: await machines(setting(options.serviceHosts, name, '*').trim()),
-        blockedHosts: await machines(setting(options.serviceBlockedHosts, name, '').trim()),
-      },
-    ],
-  );
+  const entries = [...new Set(Object.values(SERVICES))].map(async (name): Promise<[string, ServiceAcl]> => {
+    const users = new UserGroupAccessList(setting(options.serviceUsers, name, '*'));
+    const acl = {
+      users,
+      namesUsers: given.has(options.serviceUsers.key.replace('<service>', name)) && !users.allowsEveryone,
+      blockedUsers: new UserGroupAccessList(setting(options.serviceBlockedUsers, name, '')),
+      hosts: await machines(setting(options.serviceHosts, name, '*').trim()),
+      blockedHosts: await machines(setting(options.serviceBlockedHosts, name, '').trim()),
+    };
+    return [name, acl];
+  });
   return new Map(await Promise.all(entries));
 }

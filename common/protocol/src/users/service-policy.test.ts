@@ -12,10 +12,9 @@ const GROUPS = 'ann=admins;dan=storage;eve=staff';
 function judged(gate: ReturnType<typeof superuserPolicy>, users: readonly string[]): (string | undefined)[] {
   return users.map((user) => {
     let outcome: string | undefined = 'nothing';
-    gate.authorize(user, (refusal) => {
+    gate.authorize({ user, realUser: undefined, authMethod: 'SIMPLE', clientAddress: '10.0.0.1' }, (refusal) => {
       outcome = refusal?.code;
     });
-    assert.equal(gate.isOpenTo(user), outcome === undefined);
     return outcome;
   });
 }

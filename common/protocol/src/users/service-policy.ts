@@ -1,16 +1,21 @@
 import { type Config, isSecure, type Option, userAndGroupOptions } from '@rfs/base/config';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure, superuserRefusal } from '../exceptions/index.js';
+import type { Identity } from '../service/index.js';
 import { UserGroupAccessList } from './access-list.js';
 import type { GroupMapping } from './groups.js';
 import { isSuperuser, type SuperuserRule } from './superusers.js';
 
+/** The caller of a service. */
+export interface ServiceCaller extends Identity {
+  /** True when the caller has disconnected. */
+  isGone?(): boolean;
+}
+
 /** Authorizes restricted calls. */
 export interface ServicePolicy {
-  /** True when it is already known that the user is accepted. This is so for nearly every call. */
-  isOpenTo(user: string): boolean;
-  /** Looks up the user's groups if necessary. If `done` gets no refusal, the user is accepted. */
-  authorize(user: string, done: (refusal: Failure | undefined) => void): void;
+  /** Looks up the user's groups if necessary. If `done` gets no refusal, the caller is accepted. */
+  authorize(caller: ServiceCaller, done: (refusal: Failure | undefined) => void): void;
 }
 
 /**
@@ -35,20 +40,14 @@ class RuleGate implements ServicePolicy {
     this.refusal = refusal;
   }
 
-  isOpenTo(user: string): boolean {
-    if (user === this.rule.owner || this.others?.names(user) === true) return true;
-    const groups = this.groups.cached(user);
-    return groups !== undefined && this.admits(user, groups);
-  }
-
-  authorize(user: string, done: (refusal: Failure | undefined) => void): void {
-    if (this.isOpenTo(user)) done(undefined);
-    else {
-      this.groups.resolve(user, (groups) => {
-        if (isFailure(groups)) done(groups);
-        else done(this.admits(user, groups) ? undefined : this.refusal(user));
-      });
-    }
+  authorize(caller: ServiceCaller, done: (refusal: Failure | undefined) => void): void {
+    const { user } = caller;
+    const decide = (groups: readonly string[] | Failure): void => {
+      if (isFailure(groups)) done(groups);
+      else done(this.admits(user, groups) ? undefined : this.refusal(user));
+    };
+    if (user === this.rule.owner || this.others?.names(user) === true) done(undefined);
+    else this.groups.resolve(user, decide, caller);
   }
 
   private admits(user: string, groups: readonly string[]): boolean {

@@ -136,7 +136,8 @@ export class DelegationTokenAuthority implements TokenAuthority {
     if (expiryMs < clock.nowMs()) {
       return failure('InvalidToken', `${named} is expired, expected renewal time: ${expiryMs}`);
     }
-    return { owner: this.ownerOf(token), password: signer.passwordOf(identifier, token) };
+    const valid = { owner: this.ownerOf(token), password: signer.passwordOf(identifier, token) };
+    return token.sequenceNumber === STATELESS ? { ...valid, transfersOnlyAfterMs: expiryMs } : valid;
   }
 
   /** A token of Apache names principals. Its row has the user names. */

@@ -1,5 +1,5 @@
 import type { Clock } from '@rfs/base/env';
-import type { ClusterSecret, Protocol, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { ANY_REQUEST_BYTES, type ClusterSecret, type Protocol, type RpcClientIdentity } from '@rfs/protocol/rpc';
 import { GroupProtocolMethods, RaftPeerProtocolMethods, SnapshotProtocolMethods } from '../../generated/raft.js';
 
 /** The credentials and dependencies that a member needs to call other members. */
@@ -16,6 +16,7 @@ export const peerProtocol: Protocol<typeof RaftPeerProtocolMethods> = {
   version: 1,
   methods: RaftPeerProtocolMethods,
   keepsBytes: ['deliver'],
+  largeRequests: { deliver: ANY_REQUEST_BYTES },
 };
 
 /**

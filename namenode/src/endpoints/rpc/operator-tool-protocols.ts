@@ -41,8 +41,10 @@ export function addOperatorToolProtocols(table: ProtocolTable, deps: OperatorToo
   );
   table.add(protocols.getUserMappings, {
     getGroupsForUser: (call, { user }) =>
-      callers.resolve(user, (found) =>
-        isFailure(found) ? call.fail(found) : call.reply({ groups: [...found.groups] }),
+      callers.resolve(
+        user,
+        (found) => (isFailure(found) ? call.fail(found) : call.reply({ groups: [...found.groups] })),
+        call,
       ),
   });
 }

@@ -41,7 +41,7 @@ export function createLocalSettingsRefresh({
   });
 }
 
-/** As in HDFS, every user may request a refresh (NameNodeRpcServer), so concurrent requests are coalesced. */
+/** Coalesces concurrent requests for a refresh. */
 export function coalesceRefreshes(
   clock: Clock,
   refresh: (what: Refreshed) => Promise<Failure | undefined>,

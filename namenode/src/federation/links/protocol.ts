@@ -1,6 +1,6 @@
 import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
-import type { MessageOf, Protocol } from '@rfs/protocol/rpc';
+import { ANY_REQUEST_BYTES, type MessageOf, type Protocol } from '@rfs/protocol/rpc';
 import type { ReplySink } from '@rfs/protocol/service';
 import { peerAddress } from '../../consensus/replicator/index.js';
 import { FederationProtocolMethods } from '../../generated/federation.js';
@@ -11,6 +11,8 @@ export const federationProtocol: Protocol<typeof FederationProtocolMethods> = {
   name: 'rfs.namenode.FederationProtocol',
   version: 1,
   methods: FederationProtocolMethods,
+  // Most carry a client's call, a command, rows or the mount table.
+  largeRequests: Object.fromEntries(Object.keys(FederationProtocolMethods).map((name) => [name, ANY_REQUEST_BYTES])),
 };
 
 export type FederationRpcMethod = keyof typeof FederationProtocolMethods;

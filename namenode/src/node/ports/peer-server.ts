@@ -8,6 +8,17 @@ import { callbackToPromise } from '../storage/journal-trimmer.js';
 import { memberPortAddress } from './addresses.js';
 import { openRpcPort } from './rpc-port.js';
 
+/**
+ * One connection carries the forwarded calls of all users, so pausing it would block all users behind one. The sender and
+ * the call queue limit these calls instead.
+ */
+const MEMBER_LIMITS = {
+  maxCallsPerConnection: Number.POSITIVE_INFINITY,
+  maxCallsPerUser: Number.POSITIVE_INFINITY,
+  maxUserCallsPerIteration: Number.POSITIVE_INFINITY,
+  maxPendingBytesPerUser: Number.POSITIVE_INFINITY,
+};
+
 /** What a namenode adds to its member port. */
 export interface PeerServerExtras extends Pick<RpcServerOptions, 'stateId' | 'onCall'> {
   readonly add?: (table: ProtocolTable) => void;
@@ -34,9 +45,7 @@ export async function openPeerServer(
       clock,
       tracer,
       secret: deps.secret,
-      // One connection carries the forwarded calls of all users, so pausing it would block all users behind one. The
-      // sender and the call queue limit these calls instead.
-      limits: { ...rpcLimitsFrom(config), maxCallsPerConnection: Number.POSITIVE_INFINITY },
+      limits: { ...rpcLimitsFrom(config), ...MEMBER_LIMITS },
       onMalformed: (client, message) => log.warn('closed a connection to the member port', { client, message }),
       ...more,
     });

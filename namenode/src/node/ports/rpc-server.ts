@@ -44,9 +44,6 @@ export interface RpcEndpoint extends ListenAddress {
  * every second.
  */
 const RETIRE_MS = 1200;
-const UNREAD_BYTES_PER_USER = 64 << 20;
-/** Decoding this many calls takes about one time slice of the call queue. */
-const USER_CALLS_PER_ITERATION = 512;
 
 /** Opens the RPC ports for every protocol that a namenode speaks. */
 export async function openRpcServer(
@@ -74,7 +71,7 @@ export async function openRpcServer(
     listings: running.services.federation.blockListings,
   });
   const settings = createReconfiguration(config, env, running.services);
-  addRefreshProtocols(table, { callers, settings, clock, refresh, federation: running.services.federation });
+  addRefreshProtocols(table, { callers, acls, settings, clock, refresh, federation: running.services.federation });
   recordAdminActions(table, {
     leading: () => core.group.leading,
     record: ({ user }, text) => running.services.activity.timeline.recordAction(clock.nowMs(), user, text),
@@ -106,12 +103,7 @@ export async function openRpcServer(
         onCall: nodeMetrics.onCall,
         tracer,
         tracedProtocol: protocols.client.name,
-        limits: {
-          ...rpcLimitsFrom(config),
-          maxCallsPerUser: config.get(options.rpcCallsPerUser),
-          maxUserCallsPerIteration: USER_CALLS_PER_ITERATION,
-          maxPendingBytesPerUser: UNREAD_BYTES_PER_USER,
-        },
+        limits: { ...rpcLimitsFrom(config), maxCallsPerUser: config.get(options.rpcCallsPerUser) },
         onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
       }),
     (opened) => callbackToPromise((done) => opened.close(() => done(null))),
@@ -146,7 +138,9 @@ export async function openRpcServer(
     port: server.port,
     stats: server.stats,
     connectionsByUser: () =>
-      Object.fromEntries([...server.users.byUser].map(([user, load]) => [user, load.connections])),
+      Object.fromEntries(
+        [...server.users.byUser].flatMap(([user, { connections }]) => (connections > 0 ? [[user, connections]] : [])),
+      ),
     retire: () => new Promise((done) => server.retire(protocols.client.name, leaving, RETIRE_MS, done)),
   };
 }

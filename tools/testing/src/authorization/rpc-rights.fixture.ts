@@ -232,9 +232,10 @@ const group: Rights<typeof raftGroupProtocol.methods> = {
   acceptLoss: {},
 };
 
+/** HDFS accepts the refreshes from everybody. */
 const refreshUserMappings: Rights<typeof protocols.refreshUserMappings.methods> = {
-  refreshUserToGroupsMappings: ANYBODY,
-  refreshSuperUserGroupsConfiguration: ANYBODY,
+  refreshUserToGroupsMappings: {},
+  refreshSuperUserGroupsConfiguration: {},
 };
 
 /** Both namenodes and datanodes serve this protocol. */
@@ -293,6 +294,9 @@ export const RESTRICTED_NAMENODE_CALLS: readonly RestrictedRpcCalls[] = [
   restricted(protocols.namenode, namenode),
   restricted(protocols.haService, haService),
   restricted(protocols.refreshUserMappings, refreshUserMappings),
+  restricted(protocols.refreshAuthorizationPolicy, { refreshServiceAcl: {} }),
+  restricted(protocols.refreshCallQueue, { refreshCallQueue: {} }),
+  restricted(protocols.genericRefresh, { refresh: { identifier: 'x', args: [] } }),
   restricted(protocols.reconfiguration, reconfiguration),
   restricted(raftGroupProtocol, group),
 ];

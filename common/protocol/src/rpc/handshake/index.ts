@@ -5,6 +5,7 @@ export {
   writeSaslRequest,
 } from './client-handshake.js';
 export { ClusterSecret } from './cluster-secret.js';
+export { LoginQueues } from './login-queues.js';
 export { FatalRpcRefusal, readSaslMessage, unauthorizedRefusal, writeSaslResponse } from './negotiation.js';
 export { SaslClient } from './sasl-client.js';
 export type { RpcAuthentication, SaslLogin } from './sasl-server.js';

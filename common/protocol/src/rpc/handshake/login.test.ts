@@ -45,13 +45,18 @@ const tokenOf = (owner: string, password = PASSWORD, service = '') => ({
   service,
 });
 
+const revoked = new Set<string>();
+const REDIRECT_LIFETIME_MS = 5000;
+
 /** The identifier of a token is its owner, or the refusal for it. */
 const tokens: Pick<TokenAuthority, 'verify' | 'hasEnded'> = {
-  hasEnded: (identifier) => Buffer.from(identifier).toString() === 'revoked',
+  hasEnded: (identifier) => revoked.has(Buffer.from(identifier).toString()),
   verify: (identifier, done) => {
     const user = Buffer.from(identifier).toString();
     if (user === 'InvalidToken' || user === 'StandbyException') done(failure(user, 'not now'));
-    else done({ owner: { user, realUser: user === 'bob' ? 'oozie' : undefined }, password: PASSWORD });
+    else if (user.startsWith('until ')) {
+      done({ owner: { user, realUser: undefined }, password: PASSWORD, transfersOnlyAfterMs: Number(user.slice(6)) });
+    } else done({ owner: { user, realUser: user === 'bob' ? 'oozie' : undefined }, password: PASSWORD });
   },
 };
 
@@ -66,6 +71,9 @@ async function serve(t: TestContext, settings: Settings, offersTokens = true, cl
   );
   const table = new ProtocolTable()
     .add(protocols.client, {
+      getBlockLocations: (call) => call.reply({}),
+      renewLease: (call) => call.reply({}),
+      concat: (call) => call.reply({}),
       getLinkTarget: (call, { path }) =>
         call.reply({ targetPath: `${call.user} ${call.realUser} ${call.authMethod} ${call.qop ?? path}` }),
     })
@@ -155,18 +163,47 @@ for (const protection of ['authentication', 'integrity', 'privacy']) {
   });
 }
 
-test('an RPC connection is closed when its token becomes invalid', async (t) => {
+test('an RPC connection is closed when its token becomes invalid: at its next call, or while it is idle', async (t) => {
   const [settings, clock] = [secure('privacy'), new VirtualClock()];
-  const { port } = await serve(t, settings, true, clock);
-  const [bob, revoked] = await Promise.all(
-    ['bob', 'revoked'].map((owner) => connect(port, holding(tokenOf(owner), settings))),
+  const { port, stats } = await serve(t, settings, true, clock);
+  const [bob, busy, idle] = await Promise.all(
+    ['bob', 'busy', 'idle'].map((owner) => connect(port, holding(tokenOf(owner), settings))),
   );
-  assert.ok(bob instanceof RpcClient && revoked instanceof RpcClient);
-  await Promise.all([call(bob), call(revoked)]);
-  clock.advance(10_000);
-  assert.match(await call(revoked), /^\w+Exception: /);
+  assert.ok(bob instanceof RpcClient && busy instanceof RpcClient && idle instanceof RpcClient);
+  for (const client of [bob, busy, idle]) assert.match(await call(client), / TOKEN /);
+  revoked.add('busy').add('idle');
+  clock.advance(1000);
+  assert.match(await call(busy), /^\w+Exception: /);
+  clock.advance(9000);
+  while (stats.connections > 1) await new Promise(setImmediate);
   assert.match(await call(bob), /^bob /);
   bob.close();
+});
+
+test('the expired token of a redirect only finishes the transfers that have begun', async (t) => {
+  const [settings, clock] = [secure('authentication'), new VirtualClock()];
+  const { port } = await serve(t, settings, true, clock);
+  const client = await connect(port, holding(tokenOf(`until ${clock.nowMs() + REDIRECT_LIFETIME_MS}`), settings));
+  assert.ok(client instanceof RpcClient);
+  const codeOf = (result: object): string => (isFailure(result) ? result.code : 'done');
+  const read = async (src: string) =>
+    codeOf(await callAsync(client, protocols.client, 'getBlockLocations', { src, offset: 0, length: 1 }));
+  assert.equal(await read('/begun'), 'done');
+  clock.advance(REDIRECT_LIFETIME_MS + 1);
+  const renewal = await callAsync(client, protocols.client, 'renewLease', { clientName: 'c', namespaces: [] });
+  assert.deepEqual([codeOf(renewal), await read('/begun'), await read('/other')], ['done', 'done', 'InvalidToken']);
+  assert.match(await call(client), /^InvalidToken: /);
+  client.close();
+});
+
+test('the limits on the length of a request also apply below SASL wrapping', async (t) => {
+  const settings = secure('integrity');
+  const client = await connect((await serve(t, settings)).port, holding(tokenOf('ann'), settings));
+  assert.ok(client instanceof RpcClient);
+  const concat = (bytes: number) =>
+    callAsync(client, protocols.client, 'concat', { trg: '', srcs: ['x'.repeat(bytes)] });
+  assert.deepEqual(await concat(1 << 20), {});
+  assert.match(JSON.stringify(await concat(5 << 20)), /longer than this caller may send/);
 });
 
 test('a client without credentials is refused with the cause, which is recorded', async (t) => {

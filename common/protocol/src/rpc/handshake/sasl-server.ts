@@ -8,6 +8,7 @@ import {
 import { DigestMd5Server, type Qop, SaslError, type SecurityLayer } from '../../sasl/index.js';
 import type { AuthMethod, Identity } from '../../service/index.js';
 import type { TokenAuthority, ValidToken } from '../../tokens/index.js';
+import type { LoginScheduler } from './login-queues.js';
 import { KERBEROS_AUTH, SIMPLE_AUTH, TOKEN_AUTH, TOKEN_DIGEST_OPTIONS, unauthorizedRefusal } from './negotiation.js';
 
 /** How the clients of a secure server log in. */
@@ -16,7 +17,7 @@ export interface RpcAuthentication {
   /** True when the identity of a caller includes the negotiated quality. */
   readonly reportsQop?: boolean;
   /** Without it, TOKEN is not offered. */
-  readonly tokens: (Pick<TokenAuthority, 'verify'> & Partial<TokenAuthority>) | undefined;
+  readonly tokens: Pick<TokenAuthority, 'verify' | 'hasEnded'> | undefined;
   /** Without it, KERBEROS is not offered. */
   readonly kerberos: KerberosAcceptor | undefined;
   /** True if unauthenticated clients (SIMPLE) are accepted. */
@@ -27,7 +28,7 @@ export interface RpcAuthentication {
 }
 
 /** The identity of an authenticated client. */
-export interface SaslLogin {
+export interface SaslLogin extends Pick<ValidToken, 'transfersOnlyAfterMs'> {
   readonly identity: Omit<Identity, 'clientAddress'>;
   readonly tokenIdentifier?: Uint8Array;
   /** Null when the calls are not protected. */
@@ -48,13 +49,15 @@ export class SaslServer {
   /** Set when the response is SUCCESS. */
   login: SaslLogin | undefined;
   private readonly settings: RpcAuthentication;
+  private readonly schedule: LoginScheduler;
   private readonly digest: DigestMd5Server;
   private context: GssContext | undefined;
   private hasOffered = false;
   /** Handles the next response of the chosen method. */
   private evaluate: ((response: Uint8Array) => Promise<RpcSaslProto>) | undefined;
 
-  constructor(settings: RpcAuthentication) {
+  constructor(settings: RpcAuthentication, schedule: LoginScheduler) {
+    this.schedule = schedule;
     this.settings = settings;
     this.digest = new DigestMd5Server({ ...TOKEN_DIGEST_OPTIONS, qops: settings.qops });
   }
@@ -128,7 +131,7 @@ export class SaslServer {
     exchange: GssSaslServer,
     response: Uint8Array,
   ): Promise<RpcSaslProto> {
-    const challenge = await exchange.evaluate(response);
+    const challenge = await this.schedule('KERBEROS', () => exchange.evaluate(response));
     const { layer } = exchange;
     if (layer === undefined) return { state: SaslState.CHALLENGE, token: challenge, auths: [] };
     const principal = context.client;
@@ -143,13 +146,15 @@ export class SaslServer {
   private async tokenResponse(message: Uint8Array): Promise<RpcSaslProto> {
     const response = this.digest.readResponse(message);
     const tokenIdentifier = Buffer.from(response.username, 'base64');
-    const valid = await new Promise<ValidToken | Failure>((done) =>
-      this.settings.tokens?.verify(tokenIdentifier, done),
+    const valid = await this.schedule(
+      'TOKEN',
+      () => new Promise<ValidToken | Failure>((done) => this.settings.tokens?.verify(tokenIdentifier, done)),
     );
     if (isFailure(valid)) throw unauthorizedRefusal(valid.code, valid.message);
     const { rspauth, layer } = response.verify(Buffer.from(valid.password).toString('base64'));
     const qop = this.settings.reportsQop ? response.qop : undefined;
-    this.login = { identity: { ...valid.owner, authMethod: 'TOKEN', qop }, tokenIdentifier, layer };
+    const { owner, transfersOnlyAfterMs } = valid;
+    this.login = { identity: { ...owner, authMethod: 'TOKEN', qop }, tokenIdentifier, transfersOnlyAfterMs, layer };
     return { state: SaslState.SUCCESS, token: rspauth, auths: [] };
   }
 }

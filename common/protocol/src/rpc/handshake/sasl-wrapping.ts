@@ -25,6 +25,8 @@ export interface SaslWrappingOptions {
 
 /** Room for the header of a frame and for what a layer adds. */
 const OVERHEAD_BYTES = 256;
+/** The decoded form of a wrapped frame is one token. */
+const MESSAGE_HEAP_BYTES = 1024;
 
 /**
  * Puts a security layer under a connection. From now on, every frame on the wire is a SASL message in the state WRAP.
@@ -59,6 +61,10 @@ class Wrapping implements FrameSink {
 
   get heldBytes(): number {
     return this.inner.heldBytes;
+  }
+
+  get expectedBytes(): number {
+    return this.inner.expectedBytes;
   }
 
   frame(buffer: Buffer, start: number, end: number, own: boolean): boolean {
@@ -111,6 +117,7 @@ class Wrapping implements FrameSink {
       if (takesUnwrapped) return null;
       throw new SaslError(side === 'server' ? UNWRAPPED_REQUEST : 'Server sent non-wrapped response');
     }
+    reader.heapBytesLeft = MESSAGE_HEAP_BYTES;
     const { state, token } = readSaslMessage(reader);
     if (state !== SaslState.WRAP || token === undefined) throw new SaslError('Negotiation is already complete');
     return layer.unwrap(token);

@@ -10,6 +10,7 @@ import {
 import type { AuthMethod } from '../../service/index.js';
 import { CONNECTION_HEADER_BYTES } from '../constants.js';
 import type { ClusterSecret } from './cluster-secret.js';
+import type { LoginScheduler } from './login-queues.js';
 import {
   checkConnectionHeader,
   FatalRpcRefusal,
@@ -19,6 +20,12 @@ import {
 } from './negotiation.js';
 import { formatAuthMethods, type RpcAuthentication, type SaslLogin, SaslServer } from './sasl-server.js';
 import { ClusterSecretSaslServer, notAMemberRefusal } from './secret-authentication.js';
+
+/** The longest message of a handshake. A ticket of Active Directory lists the groups of its user; other messages have only names. */
+const MESSAGE_BYTES = 8192;
+const TICKET_MESSAGE_BYTES = 65536;
+/** PERF: a token is not looked up again for every call. */
+const TOKEN_CHECK_MS = 1000;
 
 /** The authentication that a port requires. If neither field is set, clients are trusted. */
 export interface PortAuthRequirements {
@@ -36,17 +43,23 @@ export interface PortAuthRequirements {
 export class ServerHandshake {
   /** True after the client has identified itself. */
   done = false;
+  /** The length of the SASL message that waits for its response. */
+  heldBytes = 0;
+  readonly maxMessageBytes: number;
+  private readonly schedule: LoginScheduler;
+  private tokenCheckDueMs = Number.NEGATIVE_INFINITY;
   private readonly header = Buffer.alloc(CONNECTION_HEADER_BYTES);
   private headerBytes = 0;
   private expectsSasl = false;
   private isMember = false;
-  private isResponding = false;
   private readonly check: ClusterSecretSaslServer | null;
   private readonly authentication: RpcAuthentication | undefined;
   private readonly authToLocal: AuthToLocal | undefined;
   private sasl: SaslServer | null = null;
 
-  constructor({ secret, authentication, authToLocal }: PortAuthRequirements) {
+  constructor({ secret, authentication, authToLocal }: PortAuthRequirements, schedule: LoginScheduler) {
+    this.schedule = schedule;
+    this.maxMessageBytes = authentication?.kerberos ? TICKET_MESSAGE_BYTES : MESSAGE_BYTES;
     this.authToLocal = authToLocal;
     this.check = secret === undefined ? null : new ClusterSecretSaslServer(secret);
     this.authentication = authentication;
@@ -82,7 +95,7 @@ export class ServerHandshake {
     if (this.check !== null && !this.expectsSasl) throw notAMemberRefusal();
     const { authentication } = this;
     if (authentication === undefined) return taken;
-    if (this.expectsSasl) this.sasl = new SaslServer(authentication);
+    if (this.expectsSasl) this.sasl = new SaslServer(authentication, this.schedule);
     else if (!isMember && !authentication.takesSimple) {
       const text = `SIMPLE authentication is not enabled.  Available:${formatAuthMethods(authentication)}`;
       throw unauthorizedRefusal('AccessControlException', text);
@@ -96,8 +109,8 @@ export class ServerHandshake {
    */
   receiveSasl(reader: ByteReader, writer: ByteWriter): Promise<RpcSaslProto> | null {
     if (!this.expectsSasl) throw outOfSequenceRefusal('SASL was not asked for');
-    if (this.isResponding) throw outOfSequenceRefusal('Received a SASL message before the previous one was answered');
-    if (this.sasl !== null) return this.respondLater(this.sasl, readSaslMessage(reader));
+    if (this.heldBytes > 0) throw outOfSequenceRefusal('Received a SASL message before the previous one was answered');
+    if (this.sasl !== null) return this.respondLater(this.sasl, reader);
     if (this.check === null) respondWithSimpleFallback(reader, writer);
     this.expectsSasl = this.check !== null && !this.check.receive(reader, writer);
     return null;
@@ -107,6 +120,7 @@ export class ServerHandshake {
   receiveContext(reader: ByteReader): SaslLogin['identity'] {
     if (this.expectsSasl) throw outOfSequenceRefusal('Connection context during SASL negotiation');
     if (this.done) throw outOfSequenceRefusal('Connection context already processed');
+    if (reader.remaining > MESSAGE_BYTES) throw new MalformedBytes('the connection context is too long');
     const stop = reader.delimitedEnd();
     if (stop !== reader.end) throw new MalformedBytes('bytes after the connection context');
     const { userInfo = {} } = decodeIpcConnectionContextProto(reader, stop);
@@ -115,19 +129,33 @@ export class ServerHandshake {
     return identity;
   }
 
+  /**
+   * True if the client has logged in with a token that has since expired, or was cancelled or revoked.
+   * @param nowMs the time on a monotonic clock
+   */
+  hasTokenEnded(nowMs: number): boolean {
+    const identifier = this.login?.tokenIdentifier;
+    if (identifier === undefined || nowMs < this.tokenCheckDueMs) return false;
+    if (this.authentication?.tokens?.hasEnded(identifier) === true) return true;
+    this.tokenCheckDueMs = nowMs + TOKEN_CHECK_MS;
+    return false;
+  }
+
   /** Frees what a login holds outside the heap. Its security layer cannot be used afterwards. */
   dispose(): void {
     this.sasl?.dispose();
   }
 
-  private respondLater(sasl: SaslServer, message: RpcSaslProto): Promise<RpcSaslProto> | null {
+  private respondLater(sasl: SaslServer, reader: ByteReader): Promise<RpcSaslProto> | null {
+    const length = reader.remaining;
+    const message = readSaslMessage(reader);
     if (sasl.isSimple(message)) {
       this.expectsSasl = false;
       return null;
     }
-    this.isResponding = true;
+    this.heldBytes = length;
     return sasl.receive(message).then((response) => {
-      this.isResponding = false;
+      this.heldBytes = 0;
       this.expectsSasl = sasl.login === undefined;
       return response;
     });

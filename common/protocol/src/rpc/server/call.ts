@@ -4,6 +4,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import type { Qop } from '../../sasl/index.js';
 import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
+import type { ServicePolicy } from '../../users/index.js';
 
 /** A method that a server implements. */
 export interface RpcMethodEntry {
@@ -14,6 +15,8 @@ export interface RpcMethodEntry {
   /** See `Protocol`. */
   readonly keepsBytes: boolean;
   readonly maxRequestBytes: number;
+  /** Who may call it; undefined for every user whom the service ACL admits. */
+  readonly policy: ServicePolicy | undefined;
   handle(call: RpcCall<unknown>, request: unknown): void;
 }
 
@@ -101,9 +104,9 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     return this.connection.tokenIdentifier;
   }
 
-  /** False when the client has disconnected. Then there is no need to continue working on the call. */
-  get wanted(): boolean {
-    return !this.connection.gone;
+  /** True when the client has disconnected. Then there is no need to continue working on the call. */
+  isGone(): boolean {
+    return this.connection.gone;
   }
 
   /**
@@ -131,7 +134,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   }
 
   holdWhileUnread(resume: () => void): boolean {
-    if (this.wanted) return this.connection.holdWhileUnread(resume);
+    if (!this.isGone()) return this.connection.holdWhileUnread(resume);
     this.end();
     return true;
   }

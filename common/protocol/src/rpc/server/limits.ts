@@ -1,10 +1,25 @@
 import { type Config, clientOptions as options } from '@rfs/base/config';
 import { LISTEN_BACKLOG } from '@rfs/base/network';
 
+/** Counters of a server. Only the server changes them. */
+export interface RpcServerStats {
+  connections: number;
+  connectionsRefused: number;
+  /** Callers who failed to authenticate. */
+  authenticationFailures: number;
+  /** Callers who may not use a protocol, or act for another user. */
+  authorizationFailures: number;
+  calls: number;
+  callsInFlight: number;
+  malformed: number;
+  receivedBytes: number;
+  sentBytes: number;
+}
+
 /** The limits of a server. When a limit on input is reached, the server stops reading. */
 export interface RpcLimits {
   /**
-   * The longest request in bytes. The server closes the connection when a request is longer (ipc.maximum.data.length).
+   * The longest request of any method in bytes. A longer one closes the connection (ipc.maximum.data.length).
    */
   readonly maxFrameBytes: number;
   /** The maximum number of connections that may wait to be accepted (ipc.server.listen.queue.size). */
@@ -22,6 +37,16 @@ export interface RpcLimits {
    * When a user has this many pending calls, each of that user's connections is read only while it has no pending call.
    */
   readonly maxCallsPerUser: number;
+  /**
+   * When the decoded requests of a user's pending calls take this many bytes, further calls get a RetriableException.
+   * Large requests get it at half of this.
+   */
+  readonly maxCallBytesPerUser: number;
+  /**
+   * The maximum number of bytes of a user's unfinished requests, and before the login of an address's. The connection
+   * that exceeds it is closed.
+   */
+  readonly maxUnfinishedBytesPerUser: number;
   /**
    * The maximum number of calls of one connection that are handled in one event-loop iteration, so that other
    * connections are not starved.
@@ -61,11 +86,14 @@ export const DEFAULT_RPC_LIMITS: RpcLimits = {
   noDelay: true,
   maxConnections: 20_000,
   maxCallsPerConnection: 4096,
-  maxCallsPerUser: Number.POSITIVE_INFINITY,
+  maxCallsPerUser: 8192,
+  maxCallBytesPerUser: 128 * 1024 * 1024,
+  maxUnfinishedBytesPerUser: 64 * 1024 * 1024,
   maxCallsPerIteration: 2048,
-  maxUserCallsPerIteration: Number.POSITIVE_INFINITY,
+  // Decoding this many calls takes about one time slice of a namenode's call queue.
+  maxUserCallsPerIteration: 512,
   maxPendingBytes: 8 * 1024 * 1024,
-  maxPendingBytesPerUser: Number.POSITIVE_INFINITY,
+  maxPendingBytesPerUser: 64 * 1024 * 1024,
   closeAtPendingBytes: 256 * 1024 * 1024,
   maxBufferedBytes: 1024 * 1024 * 1024,
   idleThreshold: 4000,

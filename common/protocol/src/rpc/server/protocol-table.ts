@@ -2,18 +2,41 @@ import { assert } from '@rfs/base/assert';
 import { type ByteReader, MalformedBytes } from '@rfs/base/bytes';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { decodeRequestHeaderProto } from '../../messages/index.js';
-import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
+import type { ServicePolicy } from '../../users/index.js';
+import { DEFAULT_REQUEST_BYTES, type MessageOf, type Protocol, type RpcMethodSet } from '../protocol.js';
 import type { RpcCall, RpcMethodEntry } from './call.js';
+
+type Handler<Method extends RpcMethodSet[string]> = (
+  call: RpcCall<MessageOf<Method['response']>>,
+  request: MessageOf<Method['request']>,
+) => void;
+
+/** A handler for only the callers whom `policy` accepts. */
+interface Restricted<Handle> {
+  readonly policy: ServicePolicy;
+  readonly handle: Handle;
+}
 
 /** The handlers for the methods of a protocol. A method without a handler fails with RpcNoSuchMethodException. */
 export type RpcHandlers<Methods extends RpcMethodSet> = {
-  readonly [Name in keyof Methods]?: (
-    call: RpcCall<MessageOf<Methods[Name]['response']>>,
-    request: MessageOf<Methods[Name]['request']>,
-  ) => void;
+  readonly [Name in keyof Methods]?: Handler<Methods[Name]> | Restricted<Handler<Methods[Name]>>;
 };
 
+/** The same calls, but only for callers whom `policy` accepts. The requests of others are not decoded. */
+export function withAuthorization<Methods extends RpcMethodSet>(
+  policy: ServicePolicy,
+  handlers: RpcHandlers<Methods>,
+): RpcHandlers<Methods> {
+  const restricted = Object.entries(handlers).map(([name, handle]) => {
+    assert(typeof handle === 'function', `${name} has a policy already`);
+    return [name, { policy, handle }];
+  });
+  return Object.fromEntries(restricted);
+}
+
 const CACHE_SLOTS = 256;
+/** RequestHeaderProto has only two names and a number. */
+const MAX_METHOD_HEADER_BYTES = 1024;
 
 /**
  * The methods that a server implements. Looking one up needs no string: the RequestHeaderProto for a method always has
@@ -33,12 +56,24 @@ export class ProtocolTable {
   /** Adds the methods of a protocol. They replace those of an earlier protocol with the same name. */
   add<Methods extends RpcMethodSet>(protocol: Protocol<Methods>, handlers: RpcHandlers<Methods>): this {
     const methods = new Map<string, RpcMethodEntry>();
-    const { maxRequestBytes = Number.POSITIVE_INFINITY } = protocol;
+    for (const name in protocol.largeRequests)
+      assert(name in protocol.methods, `${protocol.name} has no method ${name}`);
     for (const [name, { request, response }] of Object.entries(protocol.methods)) {
-      const handle = handlers[name] as RpcMethodEntry['handle'] | undefined;
+      const given = handlers[name] as RpcMethodEntry['handle'] | Restricted<RpcMethodEntry['handle']> | undefined;
+      if (given === undefined) continue;
+      const { policy, handle } = typeof given === 'function' ? { policy: undefined, handle: given } : given;
       const keepsBytes = protocol.keepsBytes?.includes(name) === true;
-      if (handle)
-        methods.set(name, { protocol: protocol.name, name, request, response, keepsBytes, maxRequestBytes, handle });
+      const maxRequestBytes = protocol.largeRequests?.[name] ?? DEFAULT_REQUEST_BYTES;
+      methods.set(name, {
+        protocol: protocol.name,
+        name,
+        request,
+        response,
+        keepsBytes,
+        maxRequestBytes,
+        policy,
+        handle,
+      });
     }
     this.versions.set(protocol.name, protocol.version);
     this.entries.set(protocol.name, methods);
@@ -47,11 +82,19 @@ export class ProtocolTable {
     return this;
   }
 
+  /** The methods that are declared to have large requests, of at least this many bytes. */
+  methodsAccepting(requestBytes: number): RpcMethodEntry[] {
+    const all = [...this.entries.values()].flatMap((methods) => [...methods.values()]);
+    return all.filter(
+      ({ maxRequestBytes }) => maxRequestBytes > DEFAULT_REQUEST_BYTES && maxRequestBytes >= requestBytes,
+    );
+  }
+
   /** Lets `listener` see each call of a method that was added, before its handler gets it. */
   before<Methods extends RpcMethodSet, Name extends keyof Methods & string>(
     protocol: Protocol<Methods>,
     name: Name,
-    listener: NonNullable<RpcHandlers<Methods>[Name]>,
+    listener: Handler<Methods[Name]>,
   ): void {
     const methods = this.entries.get(protocol.name);
     const entry = methods?.get(name);
@@ -73,6 +116,7 @@ export class ProtocolTable {
     const start = reader.offset;
     const buffer = reader.buffer;
     const length = end - start;
+    if (length > MAX_METHOD_HEADER_BYTES) throw new MalformedBytes('RequestHeaderProto is too long');
     // The name of the method comes first. A few of its bytes are enough to distinguish most methods.
     const slot =
       length < 8
@@ -119,9 +163,6 @@ export class ProtocolTable {
  * views of the bytes and they are not in the frame's `own` memory, they are copied first. Throws MalformedBytes.
  */
 export function readRpcRequestMessage(entry: RpcMethodEntry, reader: ByteReader, own: boolean): unknown {
-  if (reader.remaining > entry.maxRequestBytes) {
-    throw new MalformedBytes(`a request of ${entry.name} has more than ${entry.maxRequestBytes} bytes`);
-  }
   if (entry.keepsBytes && !own) reader.copyRest();
   const end = reader.delimitedEnd();
   if (end !== reader.end) throw new MalformedBytes(`${reader.end - end} bytes after ${entry.request.name}`);

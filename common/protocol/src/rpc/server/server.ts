@@ -9,14 +9,20 @@ import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
 import { failure, refusalForInternalError } from '../../exceptions/index.js';
 import type { Qop } from '../../sasl/index.js';
-import { type Identity, NO_STATE_ID } from '../../service/index.js';
-import type { FailedLogin, FailedLoginRecorder, ProxyUserAuthorizer, ServiceAcls } from '../../users/index.js';
-import type { PortAuthRequirements } from '../handshake/index.js';
+import { NO_STATE_ID } from '../../service/index.js';
+import type {
+  FailedLogin,
+  FailedLoginRecorder,
+  ProxyUserAuthorizer,
+  ServiceAcls,
+  ServiceCaller,
+} from '../../users/index.js';
+import { LoginQueues, type PortAuthRequirements } from '../handshake/index.js';
 import { atEndOfEventLoopIteration, listenForRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
 import { mutualTlsOptions } from '../tls.js';
 import type { RpcCall, RpcMethodEntry } from './call.js';
-import { RpcConnection, type RpcServerContext, type RpcServerStats } from './connection.js';
-import { DEFAULT_RPC_LIMITS, type RpcLimits } from './limits.js';
+import { RpcConnection, type RpcServerContext } from './connection.js';
+import { DEFAULT_RPC_LIMITS, type RpcLimits, type RpcServerStats } from './limits.js';
 import type { ProtocolTable } from './protocol-table.js';
 import { UserLoads } from './user-load.js';
 
@@ -102,6 +108,8 @@ export class RpcServer implements RpcServerContext {
     sentBytes: 0,
   };
   readonly users = new UserLoads();
+  readonly strangers = new UserLoads();
+  readonly logins = new LoginQueues();
   /** One reader for all connections. That is enough, because each frame is decoded without a pause. */
   readonly reader = new ByteReader(new Uint8Array(0));
   private readonly options: RpcServerOptions;
@@ -222,19 +230,14 @@ export class RpcServer implements RpcServerContext {
     poll.runNow();
   }
 
-  /** Used by connections. Refuses the call and returns true if this server is about to stop. */
-  sendsAway(connection: RpcConnection, call: RpcCall<unknown>): boolean {
-    const { retiring } = this;
-    connection.protocol = call.method.protocol;
-    if (retiring === null || retiring.protocol !== connection.protocol) return false;
-    connection.sentAway = true;
-    call.fail(retiring.refusal);
-    return true;
+  /** Used by connections: the refusal for calls of this protocol if this server is about to stop. */
+  retirementRefusal(protocol: string): Failure | undefined {
+    return this.retiring?.protocol === protocol ? this.retiring.refusal : undefined;
   }
 
   private hasClientsOf(protocol: string): boolean {
-    for (const connection of this.connections) {
-      if (connection.protocol === protocol && (!connection.sentAway || connection.inFlight > 0)) return true;
+    for (const { calls, flow } of this.connections) {
+      if (calls.protocol === protocol && (!calls.sentAway || flow.inFlight > 0)) return true;
     }
     return false;
   }
@@ -245,15 +248,13 @@ export class RpcServer implements RpcServerContext {
   }
 
   /** Used by connections. */
-  authorize(
-    { user, realUser, authMethod, clientAddress }: Identity,
-    done: (denied: Failure | undefined) => void,
-  ): void {
+  authorize(caller: ServiceCaller, done: (denied: Failure | undefined) => void): void {
+    const { user, realUser, authMethod, clientAddress } = caller;
     const { authorize, authentication } = this.options;
     if (user === '') done(failure('AccessControlException', 'The connection context names no user'));
     // The real user of a token was checked when the token was issued.
     else if (realUser === undefined || authMethod === 'TOKEN') done(undefined);
-    else if (authorize !== undefined) authorize(user, realUser, clientAddress, done);
+    else if (authorize !== undefined) authorize(user, realUser, clientAddress, done, caller);
     else if (authentication === undefined) done(undefined);
     else done(failure('AuthorizationException', `User: ${realUser} is not allowed to impersonate ${user}`));
   }
@@ -309,8 +310,8 @@ export class RpcServer implements RpcServerContext {
     for (const each of this.connections) {
       const { user, realUser = user } = each.identity;
       const own = byUser.get(realUser) ?? { bytes: 0, largest: each };
-      own.bytes += each.bufferedBytes;
-      if (each.bufferedBytes > own.largest.bufferedBytes) own.largest = each;
+      own.bytes += each.flow.bufferedBytes;
+      if (each.flow.bufferedBytes > own.largest.flow.bufferedBytes) own.largest = each;
       byUser.set(realUser, own);
     }
     const { largest } = [...byUser.values()].reduce((a, b) => (b.bytes > a.bytes ? b : a));
@@ -386,16 +387,14 @@ export class RpcServer implements RpcServerContext {
 
   private sweepConnections(): void {
     const now = this.clock.monotonicMs();
-    const tokens = this.options.authentication?.tokens;
     const crowded = this.connections.size > this.limits.idleThreshold;
     for (const connection of this.connections) {
       const quietMs = now - connection.lastActiveMs;
       const stalled = connection.sendBuffer.pendingBytes > 0 && quietMs > this.limits.stalledMs;
-      const idle = crowded && connection.inFlight === 0 && quietMs > this.limits.idleMs;
+      const idle = crowded && connection.flow.inFlight === 0 && quietMs > this.limits.idleMs;
       const lingers = connection.gone && quietMs > SWEEP_MS;
-      const { tokenIdentifier } = connection;
-      const hasEnded = tokenIdentifier !== undefined && tokens?.hasEnded?.(tokenIdentifier) === true;
-      if (stalled || idle || lingers || hasEnded) connection.destroy();
+      const isOverdue = connection.flow.isOverdue(now);
+      if (stalled || idle || lingers || isOverdue || connection.handshake.hasTokenEnded(now)) connection.destroy();
     }
     for (const connection of this.handshaking) {
       if (now - connection.openedMs <= ARRIVAL_MS) break;
