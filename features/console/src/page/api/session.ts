@@ -57,7 +57,8 @@ export async function fetchLoginMethods(): Promise<LoginMethods> {
 export async function logIn(token: string): Promise<void> {
   const body = JSON.stringify({ token });
   await throwIfErrorResponse(await fetch('/auth/session', { method: 'POST', headers: CSRF_SAFE_POST_HEADERS, body }));
-  location.assign(location.pathname);
+  // A path that begins with two slashes would name another site without the origin.
+  location.assign(location.origin + location.pathname);
 }
 
 /** @throws Refusal */
