@@ -7,8 +7,8 @@ const GAUGES = [
   ...(['active', 'writers', 'connections'] as const),
   // The running and queued transfers and pulls, and the weight in copies of such reconstructions.
   ...(['copies', 'reconstructionXmits'] as const),
-  // Replicas that are being moved for the balancer, and internal blocks that are being decoded for a checksum.
-  ...(['moves', 'decodings'] as const),
+  // Replicas that are being moved for the balancer.
+  'moves' as const,
 ];
 
 const TOTALS = [

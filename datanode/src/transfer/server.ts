@@ -1,5 +1,6 @@
 import type { Codec } from '@rfs/base/bytes';
-import { acceptedConnections } from '@rfs/base/connections';
+import { FairWorkQueue } from '@rfs/base/collections';
+import { acceptedConnections, FairConnectionLimit } from '@rfs/base/connections';
 import { FailureError } from '@rfs/base/failure';
 import { refusalError } from '@rfs/protocol/exceptions';
 import {
@@ -19,7 +20,7 @@ import {
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
 import type { AdmittedConnections } from './admitted-connections.js';
-import { serveBlockGroupChecksum } from './block-groups/group-checksum.js';
+import { DECODING_LIMITS, serveBlockGroupChecksum } from './block-groups/group-checksum.js';
 import { recordTransferRequest } from './counters.js';
 import { acceptSaslHandshake } from './handshake.js';
 import { replaceBlock, transferBlock } from './move-operation.js';
@@ -41,6 +42,17 @@ import { DataConnection } from './wire/connection.js';
 import { ConnectionLost } from './wire/connection-lost.js';
 import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
+/**
+ * A request has its token inside, so it is read before its caller is authorized. The longest one has a pipeline of 512
+ * datanodes.
+ */
+const MAX_REQUEST_BYTES = 256 * 1024;
+const MAX_LIST_ITEMS = 1024;
+/** The limit of one worker on requests that have partly arrived. */
+const MAX_UNFINISHED_REQUESTS = 128;
+/** A client that sends a request while more than this is unsent does not read its responses. */
+const MAX_UNREAD_BYTES = 64 * 1024;
+
 /** A request was refused because of its token, and the error response was already sent. */
 class AccessDenied extends Error {}
 
@@ -57,6 +69,8 @@ export class TransferServer {
   private readonly admissions: AdmittedConnections;
   /** The connections that have sent an allowed request. */
   private readonly admitted = new WeakSet<DataConnection>();
+  private readonly unfinished = new FairConnectionLimit(MAX_UNFINISHED_REQUESTS, 'oldest');
+  private readonly decodings = new FairWorkQueue(DECODING_LIMITS);
   private closed = false;
 
   /** @param service returns null while the datanode does not know its namespace. Requests are refused then */
@@ -105,6 +119,8 @@ export class TransferServer {
       for (;;) {
         const op = await connection.nextOp();
         if (op === null) break;
+        if (connection.waitingBytes > MAX_UNREAD_BYTES)
+          throw new ConnectionLost('the client does not read its responses');
         connection.idleLimitMs = this.settings.readTimeoutMs;
         const service = this.service();
         if (service === null) throw new Error('the datanode has not registered yet');
@@ -132,7 +148,7 @@ export class TransferServer {
   private async request(service: DataTransferDeps, connection: DataConnection, op: number): Promise<void> {
     /** Reads the request, and throws unless its token allows it. */
     const read = async <T>(codec: Codec<T>, accessOf: (request: T) => RequestedAccess): Promise<T> => {
-      const request = await connection.nextMessage(codec);
+      const request = await this.receive(connection, codec);
       const requested = accessOf(request);
       if (this.access.needsTokens) this.authorize(service, connection, requested);
       if (!this.admitted.has(connection)) await this.admit(connection, requested);
@@ -177,6 +193,7 @@ export class TransferServer {
           connection,
           // Each internal block is read with a token of its own, which limits its length.
           await read(OpBlockGroupChecksumProto, ({ header }) => requiredAccessForRead(header, 0)),
+          this.decodings,
         );
       case Op.RFS_MERKLE_NODES:
         return sendMerkleNodes(
@@ -185,14 +202,27 @@ export class TransferServer {
           await read(OpRfsMerkleNodesProto, ({ header }) => daemonOnlyAccess(Mode.READ, header)),
         );
       case Op.REQUEST_SHORT_CIRCUIT_FDS:
-        await connection.nextMessage(OpRequestShortCircuitAccessProto);
+        await this.receive(connection, OpRequestShortCircuitAccessProto);
         connection.sendMessage(BlockOpResponseProto, {
           status: Status.ERROR_UNSUPPORTED,
           message: 'descriptors can be passed only through dfs.domain.socket.path',
         });
         return connection.end();
       default:
-        throw new Error(`Unknown op ${op} in data stream`);
+        throw new ConnectionLost(`Unknown op ${op} in data stream`);
+    }
+  }
+
+  /** Reads the message of a request. Throws ConnectionLost if it exceeds a limit. */
+  private async receive<T>(connection: DataConnection, codec: Codec<T>): Promise<T> {
+    this.unfinished.add(connection, connection.remoteAddress, () => connection.destroy());
+    try {
+      const request = await connection.nextRequest(codec, MAX_REQUEST_BYTES);
+      if (!Object.values(request as object).some((field) => Array.isArray(field) && field.length > MAX_LIST_ITEMS))
+        return request;
+      throw new ConnectionLost(`${codec.name} has a list of more than ${MAX_LIST_ITEMS} items`);
+    } finally {
+      this.unfinished.remove(connection);
     }
   }
 

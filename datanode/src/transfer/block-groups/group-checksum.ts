@@ -1,3 +1,4 @@
+import type { FairWorkQueue } from '@rfs/base/collections';
 import { md5OfChecksums } from '@rfs/client/checksums';
 import { requireSupportedEcCodec } from '@rfs/client/erasure-coder';
 import { internalBlocksOf } from '@rfs/client/reading';
@@ -18,6 +19,7 @@ import {
   type OpBlockGroupChecksumProto,
   Status,
 } from '@rfs/protocol/messages';
+import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import { type ChecksumFormat, checksumBytesPerChunk, checksumsOf } from '../../store/index.js';
 import { combineChunkChecksums } from '../sending/block-checksum.js';
 import type { DataTransferDeps } from '../service.js';
@@ -25,8 +27,11 @@ import type { DataConnection } from '../wire/connection.js';
 import { type DecodedBlockRange, decodeMissingInternalBlocks } from './decode-internal-blocks.js';
 import { type RemoteBlockReaders, toLocatedBlockGroup } from './remote-internal-blocks.js';
 
-/** Each decoding needs memory for several stripes. A client that is refused tries the next datanode. */
-const MAX_DECODING = 8;
+/**
+ * The limits of one worker on decodings, each of which needs memory for several stripes. A client that is refused tries
+ * the next datanode.
+ */
+export const DECODING_LIMITS = { maxRunning: 2, maxRunningPerCaller: 1, maxWaiting: 256 };
 /** Every internal block may have a second replica while it is moved. */
 const MAX_LOCATIONS = 2 * MAX_INTERNAL_BLOCKS;
 
@@ -40,13 +45,22 @@ interface Query {
   readonly options: BlockChecksumOptionsProto;
 }
 
+/** Computes the checksum of a missing internal block. */
+type Decoder = (query: Query, index: number) => Promise<OpBlockChecksumResponseProto>;
+
 /** BLOCK_GROUP_CHECKSUM (DataXceiver.blockGroupChecksum). The internal blocks are read with the tokens of the client. */
 export async function serveBlockGroupChecksum(
   service: DataTransferDeps,
   connection: DataConnection,
   request: OpBlockGroupChecksumProto,
+  decodings: FairWorkQueue,
 ): Promise<void> {
-  const response = await groupChecksum(service, request).then(
+  const caller = blockTokenGrantOf(request.header.token).user ?? connection.remoteAddress;
+  const isWanted = (): boolean => !connection.isLost;
+  const busy = () => new Error('too many internal blocks are being decoded here');
+  const decode: Decoder = (query, index) =>
+    decodings.run(caller, isWanted, () => decodeInternalBlockChecksum(service, query, index, isWanted), busy);
+  const response = await groupChecksum(service, request, decode).then(
     (checksumResponse) => ({ status: Status.SUCCESS, checksumResponse }),
     (error: Error) => ({ status: Status.ERROR, message: error.message }),
   );
@@ -61,6 +75,7 @@ export async function serveBlockGroupChecksum(
 async function groupChecksum(
   service: DataTransferDeps,
   request: OpBlockGroupChecksumProto,
+  decode: Decoder,
 ): Promise<OpBlockChecksumResponseProto> {
   const { internalBlocks: remote, isPeer } = service;
   const query = queryOf(request);
@@ -71,10 +86,7 @@ async function groupChecksum(
   const { policy, requestedBytes, options } = query;
   const responses: OpBlockChecksumResponseProto[] = [];
   for (let index = 0; index < Math.max(1, countNonEmptyDataBlocks(policy, requestedBytes)); index++) {
-    responses.push(
-      (await requestInternalBlockChecksum(remote, query, index)) ??
-        (await decodeInternalBlockChecksum(service, query, index)),
-    );
+    responses.push((await requestInternalBlockChecksum(remote, query, index)) ?? (await decode(query, index)));
   }
   const first = responses[0]!;
   if (responses.some(({ bytesPerCrc, crcType }) => bytesPerCrc !== first.bytesPerCrc || crcType !== first.crcType)) {
@@ -121,16 +133,15 @@ async function requestInternalBlockChecksum(
 
 /** Computes the checksum of a missing internal block by decoding it (StripedBlockChecksumReconstructor). */
 async function decodeInternalBlockChecksum(
-  { internalBlocks: remote, counters }: DataTransferDeps,
+  { internalBlocks: remote }: DataTransferDeps,
   { group, policy, requestedBytes, options }: Query,
   index: number,
+  isWanted: () => boolean,
 ): Promise<OpBlockChecksumResponseProto> {
-  if (counters.decodings >= MAX_DECODING) throw new Error('too many internal blocks are being decoded here');
   // No internal block has the index MAX_INTERNAL_BLOCKS, so this excludes the unresponsive replicas.
   const blockIndices = group.blockIndices?.map((each) => (each === index ? MAX_INTERNAL_BLOCKS : each));
   // The locations come from a client, so read failures are not reported as corruption.
   const reader = remote.reader({ ...group, blockIndices }, policy, () => {}, 'block-group-checksum');
-  counters.add('decodings', 1);
   try {
     const ranges = decodeMissingInternalBlocks(reader, [index]);
     const { value: first } = await ranges.next();
@@ -142,7 +153,7 @@ async function decodeInternalBlockChecksum(
       bytesPerCrc: format.bytesPerChecksum,
       crcPerBlock: checksumBytesPerChunk(format) === 0 ? 0 : chunks,
       blockChecksum: await combineChunkChecksums(
-        chunkChecksums(first, ranges, lengthBytes),
+        chunkChecksums(first, whileWanted(ranges, isWanted), lengthBytes),
         lengthBytes,
         format,
         options,
@@ -151,7 +162,6 @@ async function decodeInternalBlockChecksum(
     };
   } finally {
     reader.close();
-    counters.add('decodings', -1);
   }
 }
 
@@ -193,4 +203,11 @@ function crcOfCells(
   return combineChunkChecksums([inOrder], requestedBytes, format, {
     blockChecksumType: BlockChecksumTypeProto.COMPOSITE_CRC,
   });
+}
+
+async function* whileWanted<T>(items: AsyncIterable<T>, isWanted: () => boolean): AsyncGenerator<T, void> {
+  for await (const item of items) {
+    if (!isWanted()) throw new Error('the client has disconnected');
+    yield item;
+  }
 }

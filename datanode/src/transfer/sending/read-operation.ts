@@ -17,6 +17,9 @@ import { computeBlockChecksum } from './block-checksum.js';
 import { BlockSender, checksumFormatToSend, chunkAlignedRange, type SendRange } from './block-sender.js';
 import { isReplicaDamageError, reportReadFailure } from './read-notifications.js';
 
+/** A reader's status is one number. */
+const MAX_STATUS_BYTES = 1024;
+
 /** READ_BLOCK (DataXceiver.readBlock). The connection stays open for the next request. */
 export async function readBlock(
   service: DataTransferDeps,
@@ -48,7 +51,7 @@ export async function readBlock(
   } finally {
     await replica.close();
   }
-  const { status } = await connection.nextMessage(ClientReadStatusProto);
+  const { status } = await connection.nextMessage(ClientReadStatusProto, MAX_STATUS_BYTES);
   // The data was verified before it was sent. So the cause is the reader's memory, the network, or the file. A scan can
   // check the file.
   if (status === Status.ERROR_CHECKSUM) service.main.notify('suspect', block, replica.view.volume);

@@ -87,7 +87,7 @@ export class DomainSocketServer {
     if (service === null) throw new Error('the datanode has not registered yet');
     switch (op) {
       case Op.REQUEST_SHORT_CIRCUIT_FDS: {
-        const request = await connection.nextMessage(OpRequestShortCircuitAccessProto, MAX_REQUEST_BYTES);
+        const request = await connection.nextRequest(OpRequestShortCircuitAccessProto, MAX_REQUEST_BYTES);
         const isPassed =
           mayRead(service, client, request.header) && (await requestShortCircuitFds(service, client, request));
         service.counters.add(isPassed ? 'filesPassed' : 'filesRefused', 1);
@@ -97,15 +97,15 @@ export class DomainSocketServer {
         await releaseShortCircuitFds(
           service,
           client,
-          await connection.nextMessage(ReleaseShortCircuitAccessRequestProto, MAX_REQUEST_BYTES),
+          await connection.nextRequest(ReleaseShortCircuitAccessRequestProto, MAX_REQUEST_BYTES),
         );
         return true;
       case Op.REQUEST_SHORT_CIRCUIT_SHM:
-        await connection.nextMessage(ShortCircuitShmRequestProto, MAX_REQUEST_BYTES);
+        await connection.nextRequest(ShortCircuitShmRequestProto, MAX_REQUEST_BYTES);
         await requestShortCircuitShm(service, client);
         return false;
       case Op.READ_BLOCK: {
-        const request = await connection.nextMessage(OpReadBlockProto, MAX_REQUEST_BYTES);
+        const request = await connection.nextRequest(OpReadBlockProto, MAX_REQUEST_BYTES);
         if (!mayRead(service, client, request.header.baseHeader)) return false;
         service.counters.add('active', 1);
         await runTracedOperation('read block', readBlock, service, connection, request).finally(() =>

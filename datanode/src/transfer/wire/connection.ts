@@ -23,6 +23,9 @@ const SLOW_READ_BYTES = 8 * 1024;
 /** Smaller buffers are not worth freeing explicitly. */
 const MIN_FREED_BYTES = 16 * 1024;
 
+/** The time from the op byte of a request to the end of its message. */
+const REQUEST_DEADLINE_MS = 30_000;
+
 /** Objects that all connections of a worker share. */
 export interface DataConnectionContext {
   readonly clock: Clock;
@@ -55,6 +58,8 @@ export class DataConnection implements SocketHandler {
   private isPausedWithoutHandler = false;
   /** True while the user of the connection waits for data. */
   private awaited = true;
+  /** The monotonic time at which the request that is being received must be complete. */
+  private deadlineMs = Number.POSITIVE_INFINITY;
   private lost: ConnectionLost | null = null;
   private finished = false;
   private hasResponded = false;
@@ -130,10 +135,11 @@ export class DataConnection implements SocketHandler {
   }
 
   /**
-   * True when the other side has exceeded the idle limit. This does not apply while a request is being served, while
+   * True when the other side has exceeded a deadline or the idle limit. The latter does not apply while a request is being served, while
    * the user has no room for more data, or when no more data is expected.
    */
   isIdle(nowMs: number): boolean {
+    if (nowMs > this.deadlineMs) return true;
     const [receivedMs, sentMs] = [this.received.quietMs(nowMs), this.sent.quietMs(nowMs)];
     const quietMs = this.hasResponded ? receivedMs : Math.min(receivedMs, sentMs);
     if (this.idleLimitMs === 0 || quietMs <= this.idleLimitMs) return false;
@@ -232,6 +238,14 @@ export class DataConnection implements SocketHandler {
 
   nextMessage<T>(codec: Codec<T>, maxBytes?: number): Promise<T> {
     return this.next(() => this.inbound.nextMessage(codec, maxBytes));
+  }
+
+  /** Like {@link nextMessage}, for the message after an op byte. A sender cannot extend its deadline by sending slowly. */
+  async nextRequest<T>(codec: Codec<T>, maxBytes: number): Promise<T> {
+    this.deadlineMs = this.context.clock.monotonicMs() + REQUEST_DEADLINE_MS;
+    const request = await this.nextMessage(codec, maxBytes);
+    this.deadlineMs = Number.POSITIVE_INFINITY;
+    return request;
   }
 
   sendMessage<T>(codec: Codec<T>, message: T): void {
