@@ -1,17 +1,25 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import { status as GrpcStatus } from '@grpc/grpc-js';
+import { FairWorkQueue } from '@rfs/base/collections';
 import type { Address } from '@rfs/base/config';
 import { describeFetchError, type HttpClient, parseRemoteException } from '@rfs/client/http';
 import type { TokenResponse } from '@rfs/protocol/http';
 import { FlightRefusal } from '../errors.js';
 import { credentialOf, headerValueOf } from './headers.js';
 
-/** Checks the credential of a call, and returns the headers for its worker. Throws FlightRefusal. */
-export type CallAuthenticator = (headers: IncomingHttpHeaders) => Promise<IncomingHttpHeaders>;
+/**
+ * Checks the credential of a call from `address`, and returns the headers for its worker. Throws FlightRefusal.
+ * @param isWanted false when the call has ended
+ */
+export type CallAuthenticator = (
+  headers: IncomingHttpHeaders,
+  address: string,
+  isWanted: () => boolean,
+) => Promise<IncomingHttpHeaders>;
 
 const TIMEOUT_MS = 10_000;
-/** The limit on concurrent credential checks. Further calls are refused. */
-const MAX_PENDING = 256;
+/** The limits on credential checks. Addresses are served round-robin. */
+const LOGIN_LIMITS = { maxRunning: 64, maxRunningPerCaller: 16, maxWaiting: 1000 };
 
 /**
  * Has a namenode authenticate each call in a secure cluster. The authentication rules, audit log and failed-login
@@ -21,13 +29,17 @@ export function createNamenodeBackedAuthenticator(
   client: HttpClient,
   namenodes: readonly Address[],
 ): CallAuthenticator {
-  let pending = 0;
+  const queue = new FairWorkQueue(LOGIN_LIMITS);
   /** The index of the namenode that responded last. */
   let current = 0;
-  const confirm = async (bearer: string, doAs: string | undefined): Promise<TokenResponse> => {
+  const confirm = async (bearer: string, doAs: string | undefined, isWanted: () => boolean): Promise<TokenResponse> => {
     const path = doAs === undefined ? '/auth/token' : `/auth/token?${new URLSearchParams({ doas: doAs })}`;
     let reason = '';
-    for (let tried = 0, at = current; tried < namenodes.length; tried++, at = (at + 1) % namenodes.length) {
+    for (
+      let tried = 0, at = current;
+      tried < namenodes.length && isWanted();
+      tried++, at = (at + 1) % namenodes.length
+    ) {
       const reply = await requestToken(client.as({ user: '', bearer }), client.urlOf(namenodes[at] as Address, path));
       if (typeof reply !== 'string') {
         current = at;
@@ -37,17 +49,17 @@ export function createNamenodeBackedAuthenticator(
     }
     throw new FlightRefusal(GrpcStatus.UNAVAILABLE, `No namenode can check the token: ${reason}`);
   };
-  return async (headers) => {
+  return async (headers, address, isWanted) => {
     const credential = credentialOf(headers);
     if (credential === undefined || !/^[\w.=-]+$/.test(credential)) {
       const advice = 'Send a delegation token (rfs token show --url) or an OIDC token as "authorization: Bearer TOKEN"';
       throw new FlightRefusal(GrpcStatus.UNAUTHENTICATED, `Authentication required. ${advice}`);
     }
-    if (pending >= MAX_PENDING)
-      throw new FlightRefusal(GrpcStatus.UNAVAILABLE, 'Too many logins at once. Try again later');
-    pending++;
-    const { user, realUser, token } = await confirm(credential, headerValueOf(headers, 'doas')).finally(
-      () => pending--,
+    const { user, realUser, token } = await queue.run(
+      address,
+      isWanted,
+      () => confirm(credential, headerValueOf(headers, 'doas'), isWanted),
+      () => new FlightRefusal(GrpcStatus.UNAVAILABLE, 'Too many logins at once. Try again later'),
     );
     const [name, doas] = [realUser ?? user, user].map(encodeURIComponent);
     return { ...headers, 'user.name': name, doas, delegation: token };

@@ -8,6 +8,9 @@ const PREFIX_BYTES = 5;
 export class MessagePrefixScanner {
   /** Whether a message so far was marked as compressed. */
   hasCompressedMessage = false;
+  /** The announced lengths of the first message, and of the longest one so far. */
+  firstBytes: number | undefined;
+  longestBytes = 0;
   private readonly prefix = Buffer.alloc(PREFIX_BYTES);
   private prefixBytes = 0;
   private missingBodyBytes = 0;
@@ -23,7 +26,11 @@ export class MessagePrefixScanner {
       this.prefix[this.prefixBytes] = chunk[at++]!;
       this.prefixBytes = (this.prefixBytes + 1) % PREFIX_BYTES;
       this.hasCompressedMessage ||= this.prefix[0] !== 0;
-      if (this.prefixBytes === 0) at += this.prefix.readUInt32BE(1);
+      if (this.prefixBytes > 0) continue;
+      const length = this.prefix.readUInt32BE(1);
+      this.firstBytes ??= length;
+      this.longestBytes = Math.max(this.longestBytes, length);
+      at += length;
     }
     this.missingBodyBytes = at - chunk.length;
   }

@@ -1,14 +1,14 @@
 import type { ClientHttp2Stream, IncomingHttpHeaders, OutgoingHttpHeaders, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { status as GrpcStatus } from '@grpc/grpc-js';
-import { acceptedConnections } from '@rfs/base/connections';
 import type { Timer } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { destroyOnDeadPeer } from '@rfs/base/network';
 import { type CallAuthenticator, type CallerAuthSettings, callerOf } from '../authentication/index.js';
-import { invalidRequestRefusal, toGrpcStatus } from '../errors.js';
+import { FlightRefusal, invalidRequestRefusal, toGrpcStatus } from '../errors.js';
 import { ProxyHttp2Server } from './http2-server.js';
 import { MessagePrefixScanner } from './message-prefix-scanner.js';
+import { MAX_MESSAGE_BYTES, methodKindOf } from './methods.js';
 import { beginResponse, endResponse, statusTrailers } from './response.js';
 import { type QueuedRequest, WorkerPool } from './worker-pool.js';
 import { OUT_OF_MEMORY_SIGNAL, WORKER_RSS_TRAILER, type WorkerOptions, WorkerProcess } from './worker-process.js';
@@ -41,21 +41,28 @@ export class FlightProxy {
 
   constructor(options: FlightProxyOptions) {
     this.pool = new WorkerPool(options.workerCount, () => new WorkerProcess(options), options.clock);
-    this.server = new ProxyHttp2Server(async (stream, given) => {
+    this.server = new ProxyHttp2Server(async (stream, given, address) => {
       try {
-        const headers = options.identify === undefined ? given : await options.identify(given);
-        if (stream.destroyed) return;
+        const headers =
+          options.identify === undefined ? given : await options.identify(given, address, () => !stream.closed);
+        if (stream.closed || stream.destroyed) return;
         const { user, realUser } = callerOf(headers, options.callers);
         // The worker's gRPC library would log such a header, and serve the call without it.
         const invalid = FORWARDED.find((name) => /[^ -~]/.test(String(headers[name])));
         if (invalid !== undefined) throw invalidRequestRefusal(`The header ${invalid} must be printable ASCII`);
-        if (stream.session !== undefined) acceptedConnections.logIn(stream.session, realUser ?? user);
+        if (methodKindOf(headers[':path']) === undefined) {
+          throw new FlightRefusal(
+            GrpcStatus.UNIMPLEMENTED,
+            `The server does not implement the method ${headers[':path']}`,
+          );
+        }
+        if (!this.server.logIn(stream, realUser ?? user)) return;
         this.pool.enqueue(new ProxiedCall(options, this.pool, realUser ?? user, stream, headers));
       } catch (error) {
         const { code, details } = toGrpcStatus(error);
         endResponse(stream, statusTrailers(code, details));
       }
-    });
+    }, options.clock);
   }
 
   /** Serves a connection that another process has accepted. */
@@ -127,11 +134,15 @@ class ProxiedCall implements QueuedRequest<WorkerProcess> {
     stream.on('data', onProgress).pipe(client, { end: false });
     // A cancelled or truncated upload must not look complete.
     const scanner = new MessagePrefixScanner();
+    const isUpload = methodKindOf(headers[':path']) === 'upload';
     client.on('data', (chunk: Buffer) => {
       scanner.advance(chunk);
       if (scanner.hasCompressedMessage) this.fail(GrpcStatus.UNIMPLEMENTED, 'Compressed messages are not supported');
+      if ((isUpload ? (scanner.firstBytes ?? 0) : scanner.longestBytes) > MAX_MESSAGE_BYTES)
+        this.fail(GrpcStatus.RESOURCE_EXHAUSTED, `Only a record batch may have more than ${MAX_MESSAGE_BYTES} bytes`);
+      if (isUpload) onProgress();
     });
-    client.on('data', onProgress).pipe(stream, { end: false });
+    client.pipe(stream, { end: false });
     const onSent = (): void => {
       if (client.aborted || client.closed) return;
       if (scanner.isWithinMessage) this.fail(GrpcStatus.INVALID_ARGUMENT, 'The request ends within a message');

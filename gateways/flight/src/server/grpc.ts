@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http2';
 import { Metadata, Server, type ServerDuplexStream, type StatusObject } from '@grpc/grpc-js';
+import { MAX_BATCH_BYTES } from '../proxy/index.js';
 
 type Stream = ServerDuplexStream<Buffer, Buffer>;
 
@@ -19,12 +20,9 @@ export type GrpcMethod = (call: GrpcCall) => AsyncIterable<Buffer>;
 /** The status that a client gets for an error. It is not called if the client has gone. */
 type ErrorMapper = (error: unknown, path: string) => Pick<StatusObject, 'code' | 'details'>;
 
-/** gRPC needs a whole message in memory, and a record batch is one message. */
-const MAX_RECEIVED_BYTES = 256 << 20;
-
 /** A server with the methods of `service`, such as `package.Service`. It sends no faster than the client reads. */
 export function createGrpcServer(service: string, methods: Record<string, GrpcMethod>, statusOf: ErrorMapper): Server {
-  const server = new Server({ 'grpc.max_receive_message_length': MAX_RECEIVED_BYTES });
+  const server = new Server({ 'grpc.max_receive_message_length': MAX_BATCH_BYTES });
   const identity = (bytes: Buffer) => bytes;
   for (const [name, method] of Object.entries(methods)) {
     server.register(

@@ -1,2 +1,3 @@
+export { FLIGHT_METHODS, FLIGHT_SERVICE, type FlightMethod } from '../proxy/index.js';
 export { listActions } from './actions.js';
-export { type FlightMethod, FlightServer } from './server.js';
+export { FlightServer } from './server.js';

@@ -42,7 +42,7 @@ import {
   planNamespaceFlight,
   readNamespaceTable,
 } from '../namespace-tables.js';
-import { WORKER_RSS_TRAILER } from '../proxy/index.js';
+import { FLIGHT_SERVICE, type FlightMethod, WORKER_RSS_TRAILER } from '../proxy/index.js';
 import { parseFlightDescriptor, parseTicket, toAbsolutePath } from '../requests/index.js';
 import { FilterEngine } from '../selection/index.js';
 import type { UserDfsClient } from '../tables/index.js';
@@ -58,17 +58,6 @@ interface Access {
 
 type Context = FlightPlanningContext & NamespaceTableContext;
 
-/** The methods of FlightService that are served. */
-export type FlightMethod =
-  | 'Handshake'
-  | 'ListFlights'
-  | 'GetFlightInfo'
-  | 'GetSchema'
-  | 'DoGet'
-  | 'DoPut'
-  | 'DoAction'
-  | 'ListActions';
-
 export interface FlightServerOptions {
   /** `release` must be called when the request has ended. */
   readonly acquire: (user: FlightUser) => Access & { readonly release: () => void };
@@ -83,7 +72,6 @@ export interface FlightServerOptions {
 }
 
 const NO_MESSAGES: readonly Buffer[] = [];
-const SERVICE = 'arrow.flight.protocol.FlightService';
 
 /** Serves Arrow Flight requests. It runs in a worker process, to which `FlightProxy` sends one request at a time. */
 export class FlightServer {
@@ -108,7 +96,7 @@ export class FlightServer {
         for (const action of listActions()) yield encodeToBytes(ActionType, action);
       },
     };
-    this.server = createGrpcServer(SERVICE, methods, (error, path) => {
+    this.server = createGrpcServer(FLIGHT_SERVICE, methods, (error, path) => {
       const { code, details, expected } = toGrpcStatus(error);
       if (!expected) options.log.error('a Flight request failed', { path, error });
       return { code, details: truncateStatusDetails(details) };
