@@ -1,5 +1,9 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { stripIpv4MappedPrefix } from '@rfs/base/address';
+import { FairWorkQueue } from '@rfs/base/collections';
+import { FairConnectionLimit } from '@rfs/base/connections';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
+import { declareTransfer } from '@rfs/base/http';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   bearerTokenOf,
@@ -31,10 +35,20 @@ interface ParsedRequest {
   readonly query: ParsedQuery;
 }
 
+/**
+ * The limits of one worker on requests whose file the namenode has not opened yet. Each may need a connection to the
+ * namenode, and its caller is known only by an address.
+ */
+const OPENING_LIMITS = { maxRunning: 256, maxRunningPerCaller: 128, maxWaiting: 1000 };
+/** The limit of one worker on uploads and downloads. They have no deadline, as in HDFS. */
+const MAX_TRANSFERS = 1024;
+
 /** The datanode's part of WebHDFS: OPEN, CREATE, APPEND and GETFILECHECKSUM. It is a client of the file system. */
 export class DatanodeEndpoint {
   private readonly options: DatanodeWebOptions;
   private readonly validator: QueryValidator;
+  private readonly opening = new FairWorkQueue(OPENING_LIMITS);
+  private readonly transfers = new FairConnectionLimit(MAX_TRANSFERS, 'newest');
 
   constructor(options: DatanodeWebOptions) {
     this.options = options;
@@ -53,7 +67,45 @@ export class DatanodeEndpoint {
       sendRefusal(parsed, request, response);
       return;
     }
-    const { operation, path, query } = parsed;
+    const { socket } = request;
+    declareTransfer(request);
+    const leaveQueue = await new Promise<(() => void) | undefined>((start) => {
+      const work = { isWanted: () => !socket.destroyed, start, drop: () => start(undefined) };
+      this.opening.submit(stripIpv4MappedPrefix(socket.remoteAddress), work);
+    });
+    if (leaveQueue === undefined) {
+      sendRefusal(
+        failure('RetriableException', 'Too many requests wait at this datanode. Try again later'),
+        request,
+        response,
+      );
+      return;
+    }
+    let isAuthorized = false;
+    const onAuthorized = (): void => {
+      if (isAuthorized) return;
+      isAuthorized = true;
+      leaveQueue();
+      markConnectionAuthenticated(request, user);
+      if (socket.destroyed) return;
+      response.once('close', () => this.transfers.remove(response));
+      this.transfers.add(response, user.realUser ?? user.user, () => socket.destroy());
+    };
+    try {
+      await this.serve(parsed, user, request, response, onAuthorized);
+    } finally {
+      if (!isAuthorized) leaveQueue();
+    }
+  }
+
+  /** @param onAuthorized is called when the namenode has opened the file for the caller, and possibly again later */
+  private async serve(
+    { operation, path, query }: ParsedRequest,
+    user: RequestUser,
+    request: IncomingMessage,
+    response: ServerResponse,
+    onAuthorized: () => void,
+  ): Promise<void> {
     const clientStateId = Math.max(query.get(parameters.stateId), parseStateIdHeader(request));
     setStateIdHeader(response, clientStateId);
     const { defaultAuthority, isOwnNamenode, fileSystems } = this.options;
@@ -75,7 +127,7 @@ export class DatanodeEndpoint {
         query,
         fileSystem: `hdfs://${authority}`,
         files: new StateIdReportingFileSystem(fileSystem.files, () => {
-          markConnectionAuthenticated(request, user);
+          onAuthorized();
           setStateIdHeader(currentResponse, fileSystem.stateId());
         }),
         request,
@@ -83,8 +135,7 @@ export class DatanodeEndpoint {
           return currentResponse;
         },
         body: () => {
-          // The namenode has opened the file for the caller, so the caller is authenticated.
-          markConnectionAuthenticated(request, user);
+          onAuthorized();
           if (request.headers.expect !== undefined) response.writeContinue();
           const largeBody = LargeBodyReader.tryCreate(request, response);
           if (largeBody === undefined) return request.iterator({ destroyOnReturn: false });

@@ -2,16 +2,15 @@ import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Server as TcpServer } from 'node:net';
 import { isLoopback } from '../address/index.js';
 import { type CrossSitePolicy, checkHostHeader, checkOriginHeader } from './cross-site-policy.js';
+import { limitRequests } from './request-limits.js';
 
 type Listener = (request: IncomingMessage, response: ServerResponse) => void;
 
-/** A connection with more requests that wait behind an unfinished response is closed. */
-const MAX_PIPELINED_REQUESTS = 128;
 const PREFLIGHT_MAX_AGE_S = 86_400;
 
 /**
  * Puts the checks that every HTTP port needs in front of all request listeners of a server: Host, Origin with the CORS
- * headers, and one request at a time for each connection. Call it when the last listener has been added.
+ * headers, and {@link limitRequests}. Call it when the last listener has been added.
  * @param front a TLS port that passes its connections to the server
  */
 export function installRequestGuards(server: Server, policy: CrossSitePolicy, front?: TcpServer): void {
@@ -32,32 +31,7 @@ export function installRequestGuards(server: Server, policy: CrossSitePolicy, fr
     else if (!serveCors(policy, request, response))
       for (const listener of listeners) listener.call(server, request, response);
   };
-  server.removeAllListeners('request').on('request', serializePipelinedRequests(guarded));
-}
-
-/**
- * Starts a pipelined request only when its response has the socket. Node.js emits no `close` for a response that waits
- * behind another one, so what its handler had taken (a permit, a thread, an open file) would never be released.
- */
-export function serializePipelinedRequests(listener: Listener): Listener {
-  const waiting = new WeakMap<object, number>();
-  return (request, response) => {
-    if (response.socket !== null) {
-      listener(request, response);
-      return;
-    }
-    const { socket } = request;
-    const count = (waiting.get(socket) ?? 0) + 1;
-    waiting.set(socket, count);
-    if (count > MAX_PIPELINED_REQUESTS) socket.destroy();
-    response.once('socket', () => {
-      waiting.set(socket, (waiting.get(socket) ?? 1) - 1);
-      // Node.js is still in the middle of handing the socket over.
-      queueMicrotask(() => {
-        if (!socket.destroyed) listener(request, response);
-      });
-    });
-  };
+  server.removeAllListeners('request').on('request', limitRequests(server, guarded));
 }
 
 /** Sets the CORS headers of an accepted request. Returns true if it has responded to a preflight request. */

@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { stripIpv4MappedPrefix } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
-import { LruCache } from '@rfs/base/collections';
+import { FairWorkQueue, LruCache } from '@rfs/base/collections';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
 import { isFromBrowser } from '@rfs/base/http';
@@ -28,6 +28,7 @@ import {
   type QueryParameterLookup,
   queryParametersOf,
 } from './credentials.js';
+import { queueLogin } from './login-queue.js';
 import type { OidcProvider } from './oidc.js';
 
 /** An authenticated caller. */
@@ -35,6 +36,8 @@ export interface HttpLogin {
   readonly identity: Identity;
   /** The delegation token that the caller presented, as text. It must never be logged. */
   readonly token: string | undefined;
+  /** When the caller's session or JWT expires, in ms since 1970. */
+  readonly expiresMs?: number | undefined;
 }
 
 /** Checks the token of a Negotiate header (RFC 4559). `replyToken` proves to the client who the server is. */
@@ -72,7 +75,7 @@ export interface AuthenticatorOptions {
 }
 
 /** The identity that a credential has established. */
-type Proven = Omit<Identity, 'clientAddress'> & { readonly token?: string };
+type Proven = Omit<Identity, 'clientAddress'> & { readonly token?: string; readonly expiresMs?: number | undefined };
 
 /**
  * HDFS's protection against cross-site request forgery (RestCsrfPreventionFilter). Pages of other sites cannot send
@@ -84,6 +87,8 @@ const TOKEN_REUSE_MS = 10_000;
 const MAX_REUSED_TOKENS = 10_000;
 /** The interval at which the login of a long-running response is checked for expiry and revocation. */
 const RECHECK_MS = 10_000;
+
+const MAX_WAITING_LOGINS = 1000;
 
 const logins = new WeakMap<IncomingMessage, HttpLogin>();
 
@@ -100,6 +105,12 @@ export class HttpAuthenticator {
   private readonly issued = new LruCache<string, { readonly text: string; readonly untilMs: number }>(
     MAX_REUSED_TOKENS,
   );
+  /** Each method has its own queue, so that an unavailable OIDC provider does not delay Kerberos. */
+  private readonly queues = {
+    // Tickets are verified sequentially.
+    KERBEROS: new FairWorkQueue({ maxRunning: 2, maxWaiting: MAX_WAITING_LOGINS }),
+    OIDC: new FairWorkQueue({ maxRunning: 64, maxRunningPerCaller: 32, maxWaiting: MAX_WAITING_LOGINS }),
+  };
 
   constructor(options: AuthenticatorOptions) {
     this.options = options;
@@ -122,20 +133,23 @@ export class HttpAuthenticator {
       if (proven.code === 'AuthenticationException') challenge(response, ways as HttpAuthMethods);
       return proven;
     }
-    const { token, ...who }: Proven = proven ?? named(parameters, staticUser, 'SIMPLE');
+    const { token, expiresMs, ...who }: Proven = proven ?? named(parameters, staticUser, 'SIMPLE');
     const identity = await this.actFor(parameters('doas'), { ...who, clientAddress });
     if (isFailure(identity)) return identity;
-    const login = { identity, token };
+    const login = { identity, token, expiresMs };
     logins.set(request, login);
     markConnectionAuthenticated(request, identity);
     return login;
   }
 
   /**
-   * Aborts a long-running response, such as an event stream, when its token expires or the tokens of its user are
-   * revoked.
+   * Aborts a long-running response, such as an event stream, when its token or session expires, or when the tokens of
+   * its user are revoked.
+   * @param isFiniteTransfer whether the response may be finished after a session or JWT has expired
    */
-  endWithLogin({ identity: { user, realUser = user }, token }: HttpLogin, response: ServerResponse): void {
+  endWithLogin(login: HttpLogin, response: ServerResponse, isFiniteTransfer: boolean): void {
+    const { identity, token, expiresMs = Number.POSITIVE_INFINITY } = login;
+    const { user, realUser = user } = identity;
     const { tokens, clock } = this.options.ways ?? {};
     if (tokens === undefined || clock === undefined || response.destroyed) return;
     const sinceMs = clock.nowMs();
@@ -147,6 +161,7 @@ export class HttpAuthenticator {
       };
       const shown = token === undefined ? undefined : orThrow(tokenFromUrlString(token));
       if (shown !== undefined) checked(tokens.hasEnded(shown.identifier));
+      else if (!isFiniteTransfer && clock.nowMs() >= expiresMs) checked(true);
       else
         tokens.isRevoked(user, sinceMs, (is) =>
           is === true ? checked(is) : tokens.isRevoked(realUser, sinceMs, checked),
@@ -182,12 +197,26 @@ export class HttpAuthenticator {
   ): Promise<Proven | Failure> {
     // The alphabet of delegation tokens has no dot.
     if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text, consistency));
-    const found = await (ways.oidc?.verify(text, (user, issuedMs) => isRevoked(ways, user, issuedMs)) ??
-      authenticationFailure('rfs.oidc.issuer is not set, so no JWT is accepted'));
-    return this.counted(
+    const found = await this.checkInTurn(
       'OIDC',
       request,
-      isFailure(found) ? found : { ...found, realUser: undefined, authMethod: 'OIDC' },
+      async () =>
+        ways.oidc?.verify(text, (user, issuedMs) => isRevoked(ways, user, issuedMs)) ??
+        authenticationFailure('rfs.oidc.issuer is not set, so no JWT is accepted'),
+    );
+    return isFailure(found) ? found : { ...found, realUser: undefined, authMethod: 'OIDC' };
+  }
+
+  /** Runs an expensive check of a credential in the queue of its method, and reports a failed login. */
+  async checkInTurn<T>(
+    method: 'KERBEROS' | 'OIDC',
+    request: IncomingMessage,
+    check: () => Promise<T | Failure>,
+  ): Promise<T | Failure> {
+    return this.counted(
+      method,
+      request,
+      await queueLogin(this.queues[method], this.addressOf(request), request, check),
     );
   }
 
@@ -215,7 +244,7 @@ export class HttpAuthenticator {
     if (isChange && isFromBrowser(request) && headers[CSRF_HEADER] === undefined) return missingCsrfHeaderFailure();
     const negotiation = authorizationHeaderCredentials(headers, 'negotiate');
     if (negotiation !== undefined)
-      return this.counted('KERBEROS', request, await negotiate(ways, negotiation, response));
+      return this.checkInTurn('KERBEROS', request, () => negotiate(ways, negotiation, response));
     if (isFromClusterMember(request)) return named(parameters, ways.owner, 'CERTIFICATE');
     const session = await sessionIn(ways, cookieOf(headers, SESSION_COOKIE));
     if (session !== undefined) return session;
@@ -262,11 +291,12 @@ async function sessionIn(ways: HttpAuthMethods, cookie: string | undefined): Pro
   const user = session.get('u') as string;
   const revoked = await isRevoked(ways, user, cookies.issuedMsOf(session));
   if (revoked !== false) return revoked === true ? undefined : revoked;
+  const expiresMs = Number(session.get('e'));
   if (session.get('t') === 'kerberos') {
-    return { user, realUser: undefined, authMethod: 'KERBEROS', principal: session.get('p') as string };
+    return { user, realUser: undefined, authMethod: 'KERBEROS', principal: session.get('p') as string, expiresMs };
   }
   const groups = session.get('g')?.split(',');
-  return { user, realUser: undefined, authMethod: 'OIDC', groups: groups?.filter((group) => group !== '') };
+  return { user, realUser: undefined, authMethod: 'OIDC', groups: groups?.filter((group) => group !== ''), expiresMs };
 }
 
 async function isRevoked(
@@ -304,7 +334,8 @@ async function negotiate(ways: HttpAuthMethods, text: string, response: ServerRe
   if (isFailure(accepted))
     return accepted.code === 'RetriableException' ? accepted : authenticationFailure(accepted.message);
   const { user, principal, replyToken } = accepted;
-  const proven: Proven = { user, realUser: undefined, authMethod: 'KERBEROS', principal };
+  const expiresMs = ways.cookies && ways.clock.nowMs() + ways.cookies.validityMs;
+  const proven: Proven = { user, realUser: undefined, authMethod: 'KERBEROS', principal, expiresMs };
   if (replyToken.length > 0)
     response.setHeader('WWW-Authenticate', `Negotiate ${Buffer.from(replyToken).toString('base64')}`);
   ways.cookies?.set(response, SESSION_COOKIE, createSessionCookie(ways.cookies, proven));

@@ -1,7 +1,8 @@
-import type { IncomingMessage, Server } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import { createServer, type TLSSocket, type Server as TlsServer } from 'node:tls';
 import { acceptedConnections } from '@rfs/base/connections';
+import { attributeConnection, socketOf } from '@rfs/base/http';
 import { type CertificateWatcher, isIssuedBy } from '@rfs/base/tls';
 
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -11,20 +12,9 @@ type Caller = { readonly user: string; readonly realUser?: string | undefined };
 /** The connections whose client has presented a certificate of the cluster. */
 const members = new WeakSet<object>();
 
-/** The socket of a request, or the stream that wraps it. */
-function socketOf({ socket }: IncomingMessage): Socket {
-  return (socket as { readonly base?: Socket }).base ?? socket;
-}
-
-/** Counts the connections of a server, each as anonymous until {@link markConnectionAuthenticated}. */
-export function trackHttpConnections(server: Server): void {
-  // A stream that wraps a socket is not an additional connection.
-  server.on('connection', (socket) => 'base' in socket || acceptedConnections.addSocket(socket));
-}
-
 /** Marks the request's connection as authenticated, so that unauthenticated clients cannot displace it. */
 export function markConnectionAuthenticated(request: IncomingMessage, { user, realUser = user }: Caller): void {
-  acceptedConnections.logIn(socketOf(request), realUser);
+  attributeConnection(request, realUser);
 }
 
 export function isOverTls(request: IncomingMessage): boolean {

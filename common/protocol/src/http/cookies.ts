@@ -46,6 +46,11 @@ export class SignedCookies {
     return isSamePassword(given, right) ? new URLSearchParams(text) : undefined;
   }
 
+  /** How long a login is valid. */
+  get validityMs(): number {
+    return this.options.validityMs;
+  }
+
   /** The time at which a login cookie was issued. */
   issuedMsOf(fields: URLSearchParams): number {
     return Number(fields.get('e')) - this.options.validityMs;

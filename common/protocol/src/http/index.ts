@@ -8,7 +8,7 @@ export {
   missingCsrfHeaderFailure,
   type SpnegoVerifier,
 } from './authenticator.js';
-export { isOverTls, markConnectionAuthenticated, TlsTerminator, trackHttpConnections } from './connection.js';
+export { isOverTls, markConnectionAuthenticated, TlsTerminator } from './connection.js';
 export {
   authorizationHeaderCredentials,
   bearerTokenOf,
@@ -19,15 +19,18 @@ export {
   redactUrlSecrets,
 } from './credentials.js';
 export { loginWithDeviceFlow } from './device-flow.js';
+export { queueLogin } from './login-queue.js';
 export type { LoginMethods, TokenResponse } from './login-routes.js';
 export { sendHttpRefusal } from './refusals.js';
 export type { RoutesByAccessLevel } from './route-access.js';
 export { accessByRoute } from './route-access.js';
 export {
+  FINITE_TRANSFER,
   type HttpPlugin,
   type HttpPorts,
   type HttpServer,
   type HttpServerOptions,
+  MAX_HTTP_BODY_BYTES,
   openHttpServer,
   openWorkerHttpServer,
 } from './server.js';

@@ -39,7 +39,6 @@ const PENDING_COOKIE = 'rfs.login';
 /** The time limit for a login on the provider's pages. */
 const PENDING_MS = 900_000;
 const CALLBACK = '/auth/oidc/callback';
-const MAX_BODY_BYTES = 32_768;
 
 /** Adds the routes with which browsers, `rfs login` and gateways log in. Only namenodes of a secure cluster have them. */
 export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthenticator): void {
@@ -70,7 +69,7 @@ export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthen
       ? sendHttpRefusal(reply, token)
       : reply.send({ user, realUser, token: token as string } satisfies TokenResponse);
   });
-  scope.post<{ Body?: { token?: unknown } }>('/auth/session', { bodyLimit: MAX_BODY_BYTES }, async (request, reply) => {
+  scope.post<{ Body?: { token?: unknown } }>('/auth/session', async (request, reply) => {
     if (request.headers[CSRF_HEADER] === undefined) return sendHttpRefusal(reply, missingCsrfHeaderFailure());
     const proven = await authenticator.verifyBearer(ways, request.raw, String(request.body?.token ?? '').trim());
     // With 401, a browser would try Kerberos.
@@ -109,7 +108,7 @@ function addCodeFlow(
     cookies.set(reply.raw, PENDING_COOKIE, undefined);
     if (fields === undefined) return showRefusal(cookies, reply, authenticationFailure('The login timed out'));
     const pending = Object.fromEntries(fields) as PendingOidcLogin;
-    const found = authenticator.counted('OIDC', request.raw, await oidc.finish(pending, queryOf(request)));
+    const found = await authenticator.checkInTurn('OIDC', request.raw, () => oidc.finish(pending, queryOf(request)));
     if (isFailure(found)) return showRefusal(cookies, reply, found);
     const session = createSessionCookie(cookies, { ...found, realUser: undefined, authMethod: 'OIDC' });
     const refusal = beginSession(cookies, reply, SESSION_COOKIE, session);

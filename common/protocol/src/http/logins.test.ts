@@ -168,6 +168,32 @@ test('a streaming response is closed when its token becomes invalid, and on a re
   for (const stream of [ofToken, ofJwt]) await assert.rejects(stream.text(), /terminated/);
 });
 
+test('a stream ends when the JWT or the session of its reader expires, but a transfer is finished', async (t) => {
+  const { settings, sign } = await startFakeOidcProvider(t);
+  const more = { ...settings, 'hadoop.http.authentication.token.validity': '1200' };
+  const { request, clock, port, streams } = await openSecureTestServer(t, more);
+  const token = await sign();
+  const login = await request('/auth/session', { 'x-xsrf-header': '1' }, { method: 'POST' }, { token });
+  const cookie = String(login.headers['set-cookie']?.at(-1));
+  const open = (path: string, headers: Record<string, string>) => fetch(`http://127.0.0.1:${port}${path}`, { headers });
+  const responses = [
+    await open('/events', bearer(token)),
+    await open('/events', { cookie }),
+    await open('/fsck', { cookie }),
+  ];
+  const aborted = () => streams.map((stream) => stream.destroyed);
+  for (const expected of [
+    [false, false, false],
+    [true, false, false],
+    [true, true, false],
+  ]) {
+    for (let step = 0; step < 50; step++) clock.advance(10_000);
+    assert.deepEqual(aborted(), expected);
+  }
+  streams[2]?.end();
+  assert.equal(await responses[2]?.text(), 'more follows');
+});
+
 test('instrumentation endpoints can be restricted to administrators', async (t) => {
   const { request } = await openSecureTestServer(t, {
     'hadoop.security.instrumentation.requires.admin': 'true',
@@ -184,6 +210,13 @@ test('a server with a route that is not in the access control table does not sta
   const options = { http: { host: '127.0.0.1', port: 0 }, logger: silentLogger, plugins: [plugin] };
   const authenticator = new HttpAuthenticator({ staticUser: 'dr.who' });
   await assert.rejects(openHttpServer({ ...options, authenticator }), /who may call \/new/);
+});
+
+test('a server with a route that reads a large body before it authorizes does not start', async () => {
+  const plugin: HttpPlugin = (scope) => void scope.post('/health', { bodyLimit: 1 << 20 }, () => 'ok');
+  const options = { http: { host: '127.0.0.1', port: 0 }, logger: silentLogger, plugins: [plugin] };
+  const authenticator = new HttpAuthenticator({ staticUser: 'dr.who' });
+  await assert.rejects(openHttpServer({ ...options, authenticator }), /large body of \/health/);
 });
 
 test('secrets are redacted from URLs', () => {

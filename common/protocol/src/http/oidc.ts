@@ -79,7 +79,7 @@ export class OidcProvider {
   async verify(
     jwt: string,
     isRevoked: (user: string, issuedMs: number) => Promise<boolean | Failure>,
-  ): Promise<OidcUser | Failure> {
+  ): Promise<(OidcUser & { readonly expiresMs: number }) | Failure> {
     const provider = await this.discover();
     if (isFailure(provider)) return provider;
     const { jwtVerify, errors } = await import('jose');
@@ -95,7 +95,8 @@ export class OidcProvider {
       const found = await this.userIn(payload);
       if (isFailure(found)) return found;
       const revoked = await isRevoked(found.user, (payload.iat ?? OLDEST_S) * 1000);
-      if (revoked !== true) return revoked || found;
+      if (revoked !== true)
+        return revoked || { ...found, expiresMs: ((payload.exp as number) + CLOCK_TOLERANCE_S) * 1000 };
       return refused(`the tokens of ${found.user} were revoked, and this one is not newer. Log in again`);
     } catch (error) {
       const isTokenError = error instanceof errors.JOSEError && error.code !== 'ERR_JOSE_GENERIC';

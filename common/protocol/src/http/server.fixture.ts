@@ -1,18 +1,19 @@
 import { once } from 'node:events';
-import { createServer, type OutgoingHttpHeaders, request } from 'node:http';
+import { createServer, type OutgoingHttpHeaders, request, type ServerResponse } from 'node:http';
 import { type RequestOptions, request as requestOverTls } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
 import { loadConfig, namenodeOptions } from '@rfs/base/config';
 import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
+import type { FastifyReply } from 'fastify';
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT } from 'jose';
 import { failure } from '../exceptions/index.js';
 import type { Identity } from '../service/index.js';
 import { type TokenAuthority, tokenUrlString } from '../tokens/index.js';
 import { type FailedLogin, openGroupMapping } from '../users/index.js';
 import { httpLoginOf } from './authenticator.js';
-import { type HttpPlugin, type HttpPorts, openHttpServer } from './server.js';
+import { FINITE_TRANSFER, type HttpPlugin, type HttpPorts, openHttpServer } from './server.js';
 import { openAuthenticator } from './settings.js';
 
 const PASSWORD = Buffer.from('the right password');
@@ -62,9 +63,15 @@ export async function openSecureTestServer(t: TestContext, more: Record<string, 
     authorize: (_user, _realUser, _address, done) => done(undefined),
     cookieKeyOf: (interval) => Buffer.from(`key ${interval}`),
   });
+  const streams: ServerResponse[] = [];
+  const stream = (_request: unknown, reply: FastifyReply): void => {
+    streams.push(reply.hijack().raw);
+    reply.raw.write('more follows');
+  };
   const plugin: HttpPlugin = (scope) => {
     for (const url of ['/api/v1/me', '/jmx', '/metrics']) scope.all(url, (each) => httpLoginOf(each).identity);
-    scope.get('/events', (_request, reply) => void reply.hijack().raw.write('more follows'));
+    scope.get('/events', stream);
+    scope.get('/fsck', { config: FINITE_TRANSFER }, stream);
   };
   const where = ports ?? { http: { host: '127.0.0.1', port: 0 } };
   const server = await openHttpServer({ ...where, authenticator, logger: silentLogger, plugins: [plugin] });
@@ -93,7 +100,7 @@ export async function openSecureTestServer(t: TestContext, more: Record<string, 
       body: text && JSON.parse(text),
     } as TestHttpResponse;
   };
-  return { request: query, clock, failed, cancelled, quorum, revokedAtMs, port: server.port };
+  return { request: query, clock, failed, cancelled, quorum, revokedAtMs, streams, port: server.port };
 }
 
 /** A provider that only publishes its key. `sign` makes a good token for ann, with other claims if they are given. */

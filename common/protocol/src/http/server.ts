@@ -11,7 +11,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { failure } from '../exceptions/index.js';
 import { type Identity, MAX_HTTP_HEAD_BYTES } from '../service/index.js';
 import type { HttpAuthenticator } from './authenticator.js';
-import { TlsTerminator, trackHttpConnections } from './connection.js';
+import { TlsTerminator } from './connection.js';
 import { redactUrlSecrets } from './credentials.js';
 import { addLoginRoutes } from './login-routes.js';
 import { sendHttpRefusal } from './refusals.js';
@@ -61,6 +61,16 @@ export interface HttpServer {
  * hadoop.http.max.request.header.size. WebHDFS has its paths in the request line, with up to three characters per byte.
  */
 const MAX_HEADER_BYTES = MAX_HTTP_HEAD_BYTES;
+/**
+ * The limit on the body of a request. A route that needs more declares a `bodyLimit`, and authorizes its caller in an
+ * `onRequest` hook, which runs before the body is read.
+ */
+export const MAX_HTTP_BODY_BYTES = 32 << 10;
+/**
+ * The `config` of a route whose response may be finished after the caller's session or JWT has expired. Other responses
+ * are aborted then.
+ */
+export const FINITE_TRANSFER = { isFiniteTransfer: true };
 const TEXT = 'text/plain; charset=utf-8';
 
 /** Opens the HTTP ports of a daemon. No handler runs before the caller may use its route: see `accessByRoute`. */
@@ -115,10 +125,15 @@ async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInsta
   const { https, authenticator } = options;
   const app = await createApp(options);
   const routes = accessByRoute(options.routeAccess ?? []);
-  app.addHook('onRoute', ({ url }) => assert(routes.has(url), `nobody has decided who may call ${url}`));
+  app.addHook('onRoute', ({ url, bodyLimit = 0, onRequest }) => {
+    assert(routes.has(url), `nobody has decided who may call ${url}`);
+    assert(bodyLimit <= MAX_HTTP_BODY_BYTES || onRequest !== undefined, `nobody authorizes the large body of ${url}`);
+  });
   app.addHook('onRequest', (request, reply, done) => {
     const { url } = request.routeOptions;
-    const access = url === undefined ? 'anybody' : (routes.get(url) as RouteAccessLevel);
+    // fastify would read the body first.
+    if (url === undefined) return sendNotFound(options, request, reply);
+    const access = routes.get(url) as RouteAccessLevel;
     const isPublic = access === 'anybody' || (access === 'metrics' && authenticator.options.anonymousMetrics);
     if (isPublic || access === 'handler') return done();
     admit(options, access, request, reply).then(
@@ -131,14 +146,15 @@ async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInsta
   const tls =
     https &&
     new TlsTerminator('http/1.1', (socket) => app.server.emit('connection', socket), https.certificate, https.cluster);
-  trackHttpConnections(app.server);
   installRequestGuards(app.server, options.sites ?? {}, tls?.server);
   return { app, tls };
 }
 
-async function createApp({ logger, missingRoute }: HttpServerOptions): Promise<FastifyInstance> {
+async function createApp(options: HttpServerOptions): Promise<FastifyInstance> {
+  const { logger } = options;
   const { default: fastify } = await import('fastify');
   const app = fastify({
+    bodyLimit: MAX_HTTP_BODY_BYTES,
     forceCloseConnections: 'idle',
     // Requests that arrive on open connections during shutdown are still served. The connection is then closed.
     return503OnClosing: false,
@@ -151,12 +167,14 @@ async function createApp({ logger, missingRoute }: HttpServerOptions): Promise<F
     const text = status >= 500 ? 'Internal error' : error.message;
     void reply.code(status).type(TEXT).send(`${text}\n`);
   });
-  app.setNotFoundHandler(({ url }, reply) => {
-    const reason = missingRoute?.(url.replace(/\?.*/, ''));
-    if (reason !== undefined) void sendHttpRefusal(reply, reason, 404);
-    else void reply.code(404).type(TEXT).send('Not found\n');
-  });
+  app.setNotFoundHandler((request, reply) => sendNotFound(options, request, reply));
   return app;
+}
+
+function sendNotFound({ missingRoute }: HttpServerOptions, { url }: FastifyRequest, reply: FastifyReply): void {
+  const reason = missingRoute?.(url.replace(/\?.*/, ''));
+  if (reason !== undefined) void sendHttpRefusal(reply, reason, 404);
+  else void reply.code(404).type(TEXT).send('Not found\n');
 }
 
 async function admit(
@@ -172,7 +190,7 @@ async function admit(
     access === 'user' ? 'latest' : 'available',
   );
   if (isFailure(login)) return login;
-  authenticator.endWithLogin(login, reply.raw);
+  authenticator.endWithLogin(login, reply.raw, 'isFiniteTransfer' in request.routeOptions.config);
   const { isAdministrator } = authenticator.options;
   const isAllowed =
     access === 'user' ||

@@ -1,11 +1,7 @@
 import { type Config, kerberosOptions, httpSecurityOptions as options } from '@rfs/base/config';
 import { isFailure, StartRefused } from '@rfs/base/failure';
-import { failure } from '../exceptions/index.js';
 import { acceptorFromKeytab, authToLocalFrom, substitutePrincipalHost, usesKerberos } from '../kerberos/index.js';
 import { authenticationFailure, type SpnegoVerifier } from './authenticator.js';
-
-/** Tickets are verified sequentially. Requests beyond this backlog must be retried later. */
-const MAX_WAITING = 1000;
 
 /**
  * The HTTP principal and the keytab that the settings name; undefined if they name none. Throws StartRefused.
@@ -26,10 +22,7 @@ export function createSpnegoVerifier(config: Config, host: string): SpnegoVerifi
   if (keytab === undefined) return undefined;
   const acceptor = acceptorFromKeytab(keytab.principal, keytab.path);
   const userOf = authToLocalFrom(config);
-  let waiting = 0;
   return async (token) => {
-    if (waiting >= MAX_WAITING) return failure('RetriableException', 'Too many logins at once');
-    waiting++;
     const context = acceptor.accept();
     try {
       const replyToken = await context.step(token);
@@ -41,7 +34,6 @@ export function createSpnegoVerifier(config: Config, host: string): SpnegoVerifi
       const user = userOf(context.client);
       return isFailure(user) ? user : { user, principal: context.client, replyToken };
     } finally {
-      waiting--;
       context.dispose();
     }
   };

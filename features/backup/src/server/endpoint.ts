@@ -9,7 +9,7 @@ import {
   resolveHttpCaller,
 } from '@rfs/namenode/endpoints';
 import { superuserRefusal } from '@rfs/protocol/exceptions';
-import { sendHttpRefusal } from '@rfs/protocol/http';
+import { FINITE_TRANSFER, sendHttpRefusal } from '@rfs/protocol/http';
 import type { FastifyInstance } from 'fastify';
 
 export const BACKUP_API_PATH = `${API_PATH_PREFIX}/backup`;
@@ -26,7 +26,7 @@ export interface BackupEndpointOptions {
 export function addBackupRoute(scope: FastifyInstance, { callers, openBackup }: BackupEndpointOptions): void {
   const running = new Set<Readable>();
   refuseUnsupportedHttpMethods(scope, BACKUP_API_PATH, ['GET']);
-  scope.get(BACKUP_API_PATH, async (request, reply) => {
+  scope.get(BACKUP_API_PATH, { config: FINITE_TRANSFER }, async (request, reply) => {
     const caller = await resolveHttpCaller(request, callers);
     if (isFailure(caller)) return sendHttpRefusal(reply, caller);
     if (!caller.superuserByRight) return sendHttpRefusal(reply, superuserRefusal(caller.user));

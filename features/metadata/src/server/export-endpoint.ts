@@ -17,7 +17,7 @@ import {
 } from '@rfs/namenode/endpoints';
 import type { DescribeGroupResponseProto } from '@rfs/namenode/generated/raft';
 import { failure } from '@rfs/protocol/exceptions';
-import { httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
+import { FINITE_TRANSFER, httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
@@ -70,7 +70,7 @@ export class ExportEndpoint {
 
   addTo(scope: FastifyInstance): void {
     refuseUnsupportedHttpMethods(scope, `${API_PATH_PREFIX}/export`, ['GET']);
-    scope.get(`${API_PATH_PREFIX}/export`, async (request, reply) => {
+    scope.get(`${API_PATH_PREFIX}/export`, { config: FINITE_TRANSFER }, async (request, reply) => {
       const { callers, service, startExport, nameservices, clock, group } = this.options;
       const caller = await resolveHttpCaller(request, callers);
       if (isFailure(caller)) return sendHttpRefusal(reply, caller);

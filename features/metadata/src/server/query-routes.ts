@@ -57,6 +57,8 @@ export function queryRoutes(queries: SqlQueryService, service: ClientService): r
       summary: `Runs SQL over the part of the namespace that is visible to the caller. At most ${MAX_QUERY_ROWS} rows are returned.`,
       by: 'here',
       anyUser: true,
+      // The longest statement and the longest path, with up to three bytes for each character.
+      maxBodyBytes: 96 << 10,
       body: requestBodySchema({
         sql: Type.String({ minLength: 1, maxLength: MAX_SQL_LENGTH, description: "One statement of DuckDB's SQL." }),
         path: Type.Optional(absolutePathSchema),

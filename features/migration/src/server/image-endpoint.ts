@@ -2,7 +2,7 @@ import type { Readable } from 'node:stream';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { type HttpCallerOptions, resolveHttpCaller } from '@rfs/namenode/endpoints';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
-import { sendHttpRefusal } from '@rfs/protocol/http';
+import { FINITE_TRANSFER, sendHttpRefusal } from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 
 /** An image of Apache HDFS with the present namespace. */
@@ -36,7 +36,7 @@ export function addImageTransferRoute(
 ): void {
   let running: FastifyReply | undefined;
   type Query = { Querystring: { getimage?: string; txid?: string } };
-  scope.get<Query>('/imagetransfer', { exposeHeadRoute: false }, async (request, reply) => {
+  scope.get<Query>('/imagetransfer', { exposeHeadRoute: false, config: FINITE_TRANSFER }, async (request, reply) => {
     const caller = await resolveHttpCaller(request, callers);
     if (isFailure(caller)) return explain(reply, caller);
     if (isSecure && !caller.superuserByRight) return explain(reply, superuserRefusal(caller.user));

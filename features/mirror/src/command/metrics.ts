@@ -1,5 +1,6 @@
 import { createServer } from 'node:http';
 import type { Address } from '@rfs/base/config';
+import { limitRequests } from '@rfs/base/http';
 import { Metrics } from '@rfs/base/metrics';
 import { destroyOnDeadPeer, listenOn } from '@rfs/base/network';
 import { measureCertificateExpiry } from '@rfs/base/tls';
@@ -27,13 +28,16 @@ export async function serveMetrics(
   );
   metrics.measureTotal('rfs_mirror_failed_rounds_total', 'Rounds that failed and were retried', failedRounds);
   measureCertificateExpiry(metrics, mirror.certificates);
-  const server = createServer(async (request, response) => {
+  const server = createServer();
+  const serve = limitRequests(server, async (request, response) => {
     if (request.url !== '/metrics') response.writeHead(404).end();
     else response.writeHead(200, { 'content-type': metrics.contentType }).end(await metrics.text());
   });
-  const opened = await listenOn(server.on('connection', destroyOnDeadPeer), { host, port }).catch((error: Error) => {
-    throw new UsageError(`--metrics: ${error.message}`);
-  });
+  const opened = await listenOn(server.on('request', serve).on('connection', destroyOnDeadPeer), { host, port }).catch(
+    (error: Error) => {
+      throw new UsageError(`--metrics: ${error.message}`);
+    },
+  );
   return () => {
     opened.close();
     server.closeAllConnections();

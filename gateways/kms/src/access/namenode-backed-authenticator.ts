@@ -1,9 +1,11 @@
-import { LruCache } from '@rfs/base/collections';
+import type { IncomingMessage } from 'node:http';
+import { FairWorkQueue, LruCache } from '@rfs/base/collections';
 import type { Config } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { DfsClient } from '@rfs/client/dfs';
 import { failure } from '@rfs/protocol/exceptions';
+import { queueLogin } from '@rfs/protocol/http';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { Credentials } from '@rfs/protocol/rpc';
 import {
@@ -25,7 +27,7 @@ export interface NamenodeBackedAuthenticatorDeps {
 const TRUSTED_MS = 10_000;
 const MAX_TRUSTED = 10_000;
 /** Any client can make the KMS query the namenodes, so the number of concurrent queries is limited. */
-const MAX_RUNNING = 64;
+const QUERY_LIMITS = { maxRunning: 64, maxRunningPerCaller: 16, maxWaiting: 1000 };
 const TIMEOUT_MS = 15_000;
 
 /**
@@ -35,6 +37,7 @@ export class NamenodeBackedAuthenticator {
   private readonly deps: NamenodeBackedAuthenticatorDeps;
   private readonly trusted = new LruCache<string, number>(MAX_TRUSTED);
   private readonly running = new Map<string, Promise<Failure | undefined>>();
+  private readonly queue = new FairWorkQueue(QUERY_LIMITS);
   private readonly clients = new Set<DfsClient>();
   private made = 0;
 
@@ -43,7 +46,7 @@ export class NamenodeBackedAuthenticator {
   }
 
   /** The owner of a delegation token of the namenodes, if they accept it now. */
-  async ownerOf(shown: TokenProto): Promise<TokenOwner | Failure> {
+  async ownerOf(shown: TokenProto, request: IncomingMessage, address: string): Promise<TokenOwner | Failure> {
     const { config, clock } = this.deps;
     const content = decodeDelegationTokenIdentifier(shown);
     if (isFailure(content)) return failure('InvalidToken', 'This is not a delegation token');
@@ -51,19 +54,16 @@ export class NamenodeBackedAuthenticator {
     const credentials = new Credentials(config, { onlyToken: token });
     const user = credentials.userOf(content);
     const key = tokenUrlString(token);
-    if ((this.trusted.get(key) ?? -1) < clock.monotonicMs()) {
-      if (!this.running.has(key)) {
-        if (this.running.size >= MAX_RUNNING) return failure('RetriableException', 'Too many tokens are being checked');
-        this.running.set(
-          key,
-          this.logIn(user, credentials).finally(() => this.running.delete(key)),
-        );
-      }
-      const refusal = await this.running.get(key);
-      if (refusal?.code === 'InvalidToken') return refusal;
-      if (refusal !== undefined) return failure('IOException', `The KMS cannot verify the token: ${refusal.message}`);
-      this.trusted.set(key, clock.monotonicMs() + TRUSTED_MS);
-    }
+    const isTrusted = (): boolean => (this.trusted.get(key) ?? -1) >= clock.monotonicMs();
+    const refusal = isTrusted()
+      ? undefined
+      : await queueLogin(this.queue, address, request, async () => {
+          if (isTrusted()) return undefined;
+          const shared = this.running.get(key) ?? this.verify(key, user, credentials);
+          this.running.set(key, shared);
+          return shared;
+        });
+    if (refusal !== undefined) return refusal;
     return { user, realUser: content.realUser || undefined, groups: content.groups };
   }
 
@@ -76,6 +76,13 @@ export class NamenodeBackedAuthenticator {
 
   close(): void {
     for (const client of this.clients) client.close();
+  }
+
+  private async verify(key: string, user: string, credentials: Credentials): Promise<Failure | undefined> {
+    const refusal = await this.logIn(user, credentials).finally(() => this.running.delete(key));
+    if (refusal === undefined) this.trusted.set(key, this.deps.clock.monotonicMs() + TRUSTED_MS);
+    if (refusal === undefined || refusal.code === 'InvalidToken') return refusal;
+    return failure('IOException', `The KMS cannot verify the token: ${refusal.message}`);
   }
 
   private async logIn(user: string, credentials: Credentials): Promise<Failure | undefined> {

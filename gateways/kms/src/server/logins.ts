@@ -36,7 +36,7 @@ export async function authenticateRequest(
   const text = headers[KMS_TOKEN_HEADER]?.toString() ?? bearerTokenOf(headers, given);
   // A JWT has dots, and a delegation token has none.
   if (text !== undefined && !text.includes('.')) {
-    const owner = authenticator.counted('TOKEN', request, await ownerOf(deps, text));
+    const owner = authenticator.counted('TOKEN', request, await ownerOf(deps, text, request));
     if (isFailure(owner)) return owner;
     markConnectionAuthenticated(request, owner);
     const doAs = given('doas') ?? owner.user;
@@ -67,10 +67,14 @@ function simpleUser(
   return named;
 }
 
-async function ownerOf({ tokens, hdfs }: LoginDeps, text: string): Promise<TokenOwner | Failure> {
+async function ownerOf(
+  { tokens, hdfs, authenticator }: LoginDeps,
+  text: string,
+  request: IncomingMessage,
+): Promise<TokenOwner | Failure> {
   const token = tokenFromUrlString(text);
   if (isFailure(token)) return failure('InvalidToken', 'This is not a delegation token; it may be truncated');
-  if (hdfs !== undefined && !tokens.isOwn(token)) return hdfs.ownerOf(token);
+  if (hdfs !== undefined && !tokens.isOwn(token)) return hdfs.ownerOf(token, request, authenticator.addressOf(request));
   try {
     return tokens.ownerOf(token);
   } catch (error) {

@@ -33,6 +33,8 @@ export interface KmsOperation {
   /** The caller needs one of these permissions. If the list is empty, `run` checks access. */
   readonly needs: readonly KmsPermission[];
   readonly status?: number;
+  /** Raises the limit on the body. `authorize` runs before the body is read, and throws FailureError. */
+  readonly largeBody?: { readonly maxBytes: number; authorize(call: KmsRequestContext): void };
   /** Returns the JSON of the response. Throws FailureError. */
   run(call: KmsRequestContext): unknown;
 }
@@ -170,7 +172,6 @@ function reencryptBatch(call: KmsRequestContext): object[] {
   if (!Array.isArray(body) || body.length > MAX_BATCH) {
     refuse('IllegalArgumentException', `Expected a list of up to ${MAX_BATCH} encrypted keys`);
   }
-  allowed(call, 'GENERATE_EEK', name);
   return body.map((json) => edekToJson(name, keys.reencrypt(name, validEdek(name, json))));
 }
 
@@ -243,7 +244,13 @@ export const KMS_OPERATIONS: readonly KmsOperation[] = [
     },
   },
   { name: 'GENERATE_EEK', route: 'GET key/*/_eek?generate', needs: ['GENERATE_EEK'], run: generate },
-  { name: 'REENCRYPT_EEK_BATCH', route: 'POST key/*/_reencryptbatch', needs: ['GENERATE_EEK'], run: reencryptBatch },
+  {
+    name: 'REENCRYPT_EEK_BATCH',
+    route: 'POST key/*/_reencryptbatch',
+    needs: ['GENERATE_EEK'],
+    largeBody: { maxBytes: 8 << 20, authorize: (call) => void allowed(call, 'GENERATE_EEK', call.name) },
+    run: reencryptBatch,
+  },
   {
     name: 'REENCRYPT_EEK',
     route: 'POST keyversion/*/_eek?reencrypt',

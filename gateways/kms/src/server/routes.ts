@@ -1,11 +1,12 @@
+import { FairWorkQueue } from '@rfs/base/collections';
 import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import type { Metrics } from '@rfs/base/metrics';
-import { failure } from '@rfs/protocol/exceptions';
-import { type HttpPlugin, sendHttpRefusal } from '@rfs/protocol/http';
-import type { Identity } from '@rfs/protocol/service';
+import { failure, refusalError } from '@rfs/protocol/exceptions';
+import { type HttpPlugin, MAX_HTTP_BODY_BYTES, sendHttpRefusal } from '@rfs/protocol/http';
 import type { GroupMapping } from '@rfs/protocol/users';
 import type { KmsAcls } from '../access/index.js';
 import { auditLine } from './audit.js';
+import { BodyTooLarge, readJsonBody } from './json-body.js';
 import { authenticateRequest, type LoginDeps } from './logins.js';
 import { checkPermission, KMS_OPERATIONS, type KmsOperation, type KmsRequestContext } from './operations.js';
 
@@ -18,8 +19,8 @@ export interface RouteDeps extends LoginDeps, Pick<KmsRequestContext, 'keys' | '
 }
 
 const PREFIX = '/kms/v1/';
-/** Enough for the largest batch of EDEKs. */
-const MAX_BODY_BYTES = 8 << 20;
+/** The limits on requests with a large body, from its first byte to the response. */
+const LARGE_BODY_LIMITS = { maxRunning: 4, maxRunningPerCaller: 1, maxWaiting: 256 };
 const BY_ROUTE: ReadonlyMap<string, KmsOperation> = new Map(
   KMS_OPERATIONS.map((operation) => [operation.route, operation]),
 );
@@ -30,30 +31,24 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
   const calls = metrics.counters('rfs_kms_calls_total', 'Requests that the KMS has served', 'operation');
   const refusals = metrics.counters('rfs_kms_refusals_total', 'KMS requests that were rejected or failed', 'operation');
   metrics.measure('rfs_kms_keys', 'Keys of the KMS', () => deps.keys.names().length);
-  const identities = new WeakMap<object, Identity>();
+  const largeBodies = new FairWorkQueue(LARGE_BODY_LIMITS);
   return (app) => {
     app.get('/metrics', async (_request, reply) => reply.type(metrics.contentType).send(await metrics.text()));
     app.get('/health', (_request, reply) => reply.send({ ready: true }));
-    // Hadoop's client sends empty bodies with any type.
+    // The handler reads the body. Hadoop's client sends empty bodies with any type.
     app.removeAllContentTypeParsers();
-    app.addContentTypeParser('*', { parseAs: 'string' }, (_request, text, done) => done(null, text));
+    app.addContentTypeParser('*', (_request, _body, done) => done(null));
     app.route({
       method: ['GET', 'POST', 'PUT', 'DELETE', 'OPTIONS'],
       url: `${PREFIX}*`,
       exposeHeadRoute: false,
-      bodyLimit: MAX_BODY_BYTES,
-      async onRequest(request, reply) {
+      async handler(request, reply) {
         reply.header('Cache-Control', 'no-store');
         const identity = await authenticateRequest(deps, request.raw, reply.raw);
         if (isFailure(identity)) return sendHttpRefusal(reply, identity);
         // With OPTIONS, Hadoop's client only logs in.
         if (request.method === 'OPTIONS') return reply.send();
-        identities.set(request, identity);
-        return undefined;
-      },
-      async handler(request, reply) {
-        const identity = identities.get(request) as Identity;
-        const found = find(request.method, request.url, request.body);
+        const found = find(request.method, request.url);
         if (isFailure(found)) return sendHttpRefusal(reply, found);
         const { operation, ...parameters } = found;
         const { user } = identity;
@@ -62,20 +57,32 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
           (await new Promise<readonly string[] | Failure>((done) => deps.groups.resolve(user, done)));
         // Refuses the request if the user's groups are unknown, because a group blacklist could not be enforced.
         if (isFailure(groups)) return sendHttpRefusal(reply, groups);
-        const call: KmsRequestContext = {
+        let call: KmsRequestContext = {
           keys: deps.keys,
           tokens: deps.tokens,
           clock: deps.clock,
           shortName: deps.shortName,
           ...parameters,
+          body: undefined,
           acls: deps.acls(),
           caller: { user, groups },
           identity,
           operation: operation.name,
         };
+        const { needs, largeBody } = operation;
+        const run = async (): Promise<unknown> => {
+          const body = await readJsonBody(request.raw, largeBody?.maxBytes ?? MAX_HTTP_BODY_BYTES);
+          call = { ...call, body, name: call.name || nameIn(body) };
+          checkPermission(call, needs);
+          return operation.run(call);
+        };
         try {
-          checkPermission(call, operation.needs);
-          const response = operation.run(call);
+          if (largeBody !== undefined) {
+            checkPermission(call, needs);
+            largeBody.authorize(call);
+          }
+          const isWanted = (): boolean => !request.raw.socket.destroyed;
+          const response = await (largeBody ? largeBodies.run(identity.realUser ?? user, isWanted, run, busy) : run());
           calls.of(operation.name).count++;
           deps.audit(auditLine('OK', call));
           return reply.code(operation.status ?? 200).send(response);
@@ -84,6 +91,7 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
           refusals.of(operation.name).count++;
           deps.audit(auditLine(refusal?.code === 'AuthorizationException' ? 'UNAUTHORIZED' : 'ERROR', call));
           if (refusal === undefined) throw error;
+          if (error instanceof BodyTooLarge) return sendHttpRefusal(reply.header('Connection', 'close'), refusal, 413);
           return sendHttpRefusal(reply, refusal, refusal.code === 'IOException' ? 500 : undefined);
         }
       },
@@ -91,12 +99,22 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
   };
 }
 
+function busy(): FailureError {
+  return refusalError('RetriableException', 'Too many batches wait at this KMS. Try again later');
+}
+
+/** The key that a request names in its body instead of its path. */
+function nameIn(body: unknown): string {
+  const name: unknown = Object(body).name ?? '';
+  if (typeof name === 'string') return name;
+  throw refusalError('IllegalArgumentException', 'The request has an invalid name');
+}
+
 /** The operation of a request, and its arguments. */
 function find(
   method: string,
   url: string,
-  text: unknown,
-): ({ operation: KmsOperation } & Pick<KmsRequestContext, 'name' | 'query' | 'body'>) | Failure {
+): ({ operation: KmsOperation } & Pick<KmsRequestContext, 'name' | 'query'>) | Failure {
   const [path = '', ...rest] = url.slice(PREFIX.length).split('?');
   const query = new URLSearchParams(rest.join('?'));
   const [, collection, encoded, resource = ''] = /^(key|keyversion)\/([^/]+)(\/_\w+)?$/.exec(path) ?? [];
@@ -105,11 +123,8 @@ function find(
   const operation = BY_ROUTE.get(route);
   if (operation === undefined) return failure('FileNotFoundException', 'The KMS has no such operation');
   try {
-    const body: unknown = typeof text === 'string' && text !== '' ? JSON.parse(text) : undefined;
-    const name: unknown = encoded === undefined ? (Object(body).name ?? '') : decodeURIComponent(encoded);
-    if (typeof name === 'string') return { operation, name, query, body };
+    return { operation, name: decodeURIComponent(encoded ?? ''), query };
   } catch {
-    // The parser's message would quote the body, which may contain key material.
+    return failure('IllegalArgumentException', 'The request has an invalid name');
   }
-  return failure('IllegalArgumentException', 'The request has an invalid name, or a body that is not JSON');
 }

@@ -1,15 +1,12 @@
 import type { Clock } from '@rfs/base/env';
-import { refusalError } from '@rfs/protocol/exceptions';
 import type { RfsS3SecretProto } from '@rfs/protocol/messages';
 
 /** How long a response of the namenodes is cached. A revoked or expired key therefore works for at most this long. */
 export const ACCESS_KEY_CACHE_TTL_MS = 1000;
-/** A key that has started no request for this long is evicted. No request takes that long. */
-export const ACCESS_KEY_IDLE_TIMEOUT_MS = 86_400_000;
-/**
- * Unauthenticated clients can cause lookups, so the lookups are limited. Lookups of previously valid keys are exempt.
- */
-export const MAX_ACCESS_KEY_LOOKUPS = 256;
+/** A key that has started no request for this long is evicted. */
+export const ACCESS_KEY_IDLE_TIMEOUT_MS = 3_600_000;
+/** The number of keys that a thread remembers. Each needs less than 1 KB. */
+export const MAX_KNOWN_ACCESS_KEYS = 10_000;
 const ACCESS_KEY_ID = /^[A-Z0-9]{20}$/;
 
 /** A key that may be used for `validMs` without another lookup. */
@@ -22,7 +19,7 @@ export interface AccessKeyCacheDeps {
   readonly clock: Clock;
   /** Looks up the secret at the namenodes. Undefined when the key is unknown, revoked or expired. */
   readonly secretOf: (accessKeyId: string) => Promise<RfsS3SecretProto | undefined>;
-  /** Called when a confirmed key has been revoked, has expired, is unused, or has a new secret. */
+  /** Called when a confirmed key has been revoked, has expired, or has a new secret. */
   readonly onForgotten: (accessKeyId: string) => void;
 }
 
@@ -60,9 +57,6 @@ export class AccessKeyCache {
   private sharedLookup(accessKeyId: string): Promise<Known | undefined> {
     let lookup = this.lookups.get(accessKeyId);
     if (lookup === undefined) {
-      if (!this.known.has(accessKeyId) && this.lookups.size >= MAX_ACCESS_KEY_LOOKUPS) {
-        throw refusalError('RetriableException', 'Too many unknown access keys at once');
-      }
       lookup = this.lookUp(accessKeyId).finally(() => this.lookups.delete(accessKeyId));
       this.lookups.set(accessKeyId, lookup);
     }
@@ -78,8 +72,9 @@ export class AccessKeyCache {
     this.known.delete(accessKeyId);
     this.known.set(accessKeyId, { secret, requestedMs });
     for (const [other, known] of this.known) {
-      if (requestedMs - known.requestedMs < ACCESS_KEY_IDLE_TIMEOUT_MS) break;
-      this.forget(other);
+      if (requestedMs - known.requestedMs < ACCESS_KEY_IDLE_TIMEOUT_MS && this.known.size <= MAX_KNOWN_ACCESS_KEYS)
+        break;
+      this.known.delete(other);
     }
     return { secret, requestedMs };
   }

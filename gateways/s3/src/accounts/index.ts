@@ -1,3 +1,3 @@
 export { AccessKeyCache } from './access-key-cache.js';
-export type { Account, AccountResolver } from './accounts.js';
+export type { Account, AccountResolver, UnauthenticatedCaller } from './accounts.js';
 export { ClusterAccountResolver } from './cluster-account-resolver.js';

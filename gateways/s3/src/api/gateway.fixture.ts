@@ -88,7 +88,9 @@ export class TestGateway {
       accounts: {
         find: async (key) => {
           const user = key === ANONYMOUS_S3_KEY.accessKeyId ? ANONYMOUS_S3_KEY.user : key;
-          return user === 'unknown' ? undefined : { user, secretKey: 'secret', client: this.hdfs(user) };
+          return user === 'unknown'
+            ? undefined
+            : { user, secretKey: 'secret', acquire: () => ({ client: this.hdfs(user), release: () => undefined }) };
         },
       },
       ...{ clock, random: systemRandom(), log: silentLogger, metrics: new Metrics() },

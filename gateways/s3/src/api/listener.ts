@@ -1,12 +1,16 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { stripIpv4MappedPrefix } from '@rfs/base/address';
+import { FairWorkQueue } from '@rfs/base/collections';
+import { declareTransfer } from '@rfs/base/http';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
+import type { DfsClient } from '@rfs/client/dfs';
 import { markConnectionAuthenticated } from '@rfs/protocol/http';
 import { ANONYMOUS_S3_KEY } from '@rfs/protocol/tokens';
-import type { Account, AccountResolver } from '../accounts/index.js';
+import type { Account, AccountResolver, UnauthenticatedCaller } from '../accounts/index.js';
 import { S3Error, toS3Error } from '../errors/index.js';
 import { HttpExchange, parseRequest, type Reply, type S3Request, xmlDocument } from '../http/index.js';
-import { corsHeaders, handleCorsPreflight, routeOf } from '../operations/index.js';
+import { corsHeaders, handleCorsPreflight, MAX_XML_BYTES, routeOf } from '../operations/index.js';
 import {
   headersInQuery,
   parseSigV2Fields,
@@ -36,8 +40,8 @@ interface Served {
   readonly response: ServerResponse;
   readonly exchange: HttpExchange;
   operation: string;
-  /** Set when the request is counted for its caller. */
-  user?: string;
+  /** Set when the request is admitted. Returns what it has taken. */
+  release?: () => void;
 }
 
 /**
@@ -45,8 +49,11 @@ interface Served {
  * and clients retry them.
  */
 const MAX_REQUESTS = 1024;
+/** One user and unauthenticated clients together leave room for others. */
 const MAX_USER_REQUESTS = 768;
-const MAX_ANONYMOUS_REQUESTS = 256;
+const MAX_ANONYMOUS_REQUESTS = 192;
+/** The limits of one worker on operations with a large document, which they keep in memory until they end. */
+const LARGE_XML_LIMITS = { maxRunning: 16, maxRunningPerCaller: 4, maxWaiting: MAX_REQUESTS };
 /** The name under which requests without a signature are counted. No user has it. */
 const ANONYMOUS = '';
 const PUBLIC_OPERATIONS = ['GetObject', 'HeadObject'];
@@ -61,6 +68,7 @@ export function s3Listener(options: S3Options): (request: IncomingMessage, respo
 class Listener {
   private readonly options: S3Options;
   private readonly verifier = new SigV4Verifier();
+  private readonly largeDocuments = new FairWorkQueue(LARGE_XML_LIMITS);
   private readonly idPrefix: string;
   private readonly seconds;
   private readonly errors;
@@ -83,15 +91,13 @@ class Listener {
 
   /** Never throws. */
   async serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
-    const { clock, log, running } = this.options;
+    const { clock, log } = this.options;
     const startMs = clock.monotonicMs();
     const exchange = new HttpExchange(incoming, response, clock);
     const served: Served = { incoming, response, exchange, operation: 'none' };
     const id = this.idPrefix + (++this.requestCount).toString(16).padStart(8, '0');
     response.setHeader('x-amz-request-id', id);
     try {
-      if (running.count(1) > MAX_REQUESTS)
-        throw new S3Error('SlowDown', 'The gateway has too many concurrent requests.');
       await exchange.send(await this.respond(served));
     } catch (error) {
       const { status, code, message } = toS3Error(error);
@@ -103,8 +109,7 @@ class Listener {
       const xml = xmlDocument('Error', { Code: code, Message: message, Resource, RequestId: id });
       await exchange.send({ status, xml }).catch(() => response.destroy());
     }
-    running.count(-1);
-    if (served.user !== undefined) running.countFor(served.user, -1);
+    served.release?.();
     this.seconds.of(served.operation).observe((clock.monotonicMs() - startMs) / 1000);
     this.bytes.of('received').count += exchange.receivedBytes;
     this.bytes.of('sent').count += exchange.sentBytes;
@@ -116,44 +121,67 @@ class Listener {
     const request = parseRequest(served.incoming, options.domains);
     if (request.method === 'OPTIONS') {
       served.operation = 'Preflight';
-      const { client } = await this.anonymousAccount();
+      const client = this.admit(served, await this.anonymousAccount(served), ANONYMOUS);
       return handleCorsPreflight(request, new Bucket(request.bucket, client, options));
     }
-    const [account, chain] = await this.authenticate(request);
-    const { client } = account ?? (await this.anonymousAccount());
+    const [account, chain] = await this.authenticate(request, served);
     const user = account?.user ?? ANONYMOUS;
     const payload = new RequestPayload(request, chain, () => exchange.body());
-    served.user = user;
     if (account !== undefined) markConnectionAuthenticated(served.incoming, account);
-    if (options.running.countFor(user, 1) > (account === undefined ? MAX_ANONYMOUS_REQUESTS : MAX_USER_REQUESTS))
-      throw new S3Error('SlowDown', `${user || 'The anonymous user'} has too many concurrent requests.`);
+    const client = this.admit(served, account ?? (await this.anonymousAccount(served)), user);
     const origin = request.headers.get('origin');
     if (origin !== undefined && isServedBucketName(request.bucket)) {
       const headers = await corsHeaders(request, origin, new Bucket(request.bucket, client, options));
       for (const [name, value] of Object.entries(headers)) served.response.setHeader(name, value);
     }
-    const [name, operation] = routeOf(request);
+    const [name, operation, largeXml] = routeOf(request);
     served.operation = name;
     if (account === undefined && !PUBLIC_OPERATIONS.includes(name)) throw notSigned();
     const bucket = new (account === undefined ? PublicBucket : Bucket)(request.bucket, client, options);
     await bucket.checkOwner(request.headers.get('x-amz-expected-bucket-owner'));
-    return operation({ name, request, payload, exchange, bucket, user, region: options.region });
+    const call = { name, request, payload, exchange, bucket, user, region: options.region, maxXmlBytes: MAX_XML_BYTES };
+    if (largeXml === undefined || (payload.lengthBytes ?? largeXml.maxBytes) <= MAX_XML_BYTES) return operation(call);
+    await largeXml.authorize(call);
+    return this.largeDocuments.run(
+      user,
+      () => !exchange.isAbandoned,
+      () => operation({ ...call, maxXmlBytes: largeXml.maxBytes }),
+      () => new S3Error('SlowDown', 'The gateway has too many requests with large documents.'),
+    );
+  }
+
+  /** Counts a request for its caller until it ends, and returns the caller's client. Throws SlowDown. */
+  private admit(served: Served, account: Account, user: string): DfsClient {
+    const { running } = this.options;
+    let lease: ReturnType<Account['acquire']> | undefined;
+    const [total, own] = [running.count(1), running.countFor(user, 1)];
+    served.release = () => {
+      running.count(-1);
+      running.countFor(user, -1);
+      lease?.release();
+    };
+    if (own > (user === ANONYMOUS ? MAX_ANONYMOUS_REQUESTS : MAX_USER_REQUESTS))
+      throw new S3Error('SlowDown', `${user || 'The anonymous user'} has too many concurrent requests.`);
+    if (total > MAX_REQUESTS) throw new S3Error('SlowDown', 'The gateway has too many concurrent requests.');
+    declareTransfer(served.incoming);
+    lease = account.acquire();
+    return lease.client;
   }
 
   /**
    * Authenticates a request. Returns the caller and the signature chain for the body, or neither for a request that
    * needs no signature.
    */
-  private async authenticate(request: S3Request): Promise<[Account?, SignatureChain?]> {
+  private async authenticate(request: S3Request, served: Served): Promise<[Account?, SignatureChain?]> {
     const nowMs = this.options.clock.nowMs();
     const claim = parseSigV4Fields(request, nowMs);
     if (claim !== undefined) {
-      const account = await this.accountOf(claim.accessKeyId);
+      const account = await this.accountOf(claim.accessKeyId, served);
       return [account, this.verifier.verify(request, claim, account.secretKey)];
     }
     if (request.query.has('AWSAccessKeyId')) {
       const presigned = parseSigV2Fields(request, nowMs);
-      const account = await this.accountOf(presigned.accessKeyId);
+      const account = await this.accountOf(presigned.accessKeyId, served);
       verifySigV2(request, presigned, account.secretKey);
       return [account];
     }
@@ -162,16 +190,16 @@ class Listener {
     return [];
   }
 
-  private async accountOf(accessKeyId: string): Promise<Account> {
+  private async accountOf(accessKeyId: string, served: Served): Promise<Account> {
     const isBuiltIn = accessKeyId === ANONYMOUS_S3_KEY.accessKeyId;
-    const account = isBuiltIn ? undefined : await this.options.accounts.find(accessKeyId);
+    const account = isBuiltIn ? undefined : await this.options.accounts.find(accessKeyId, callerOf(served));
     if (account !== undefined) return account;
     throw new S3Error('InvalidAccessKeyId', 'The access key does not exist, is revoked, or has expired.');
   }
 
   /** The account for requests without a signature. The gateway never reads files with its own rights. */
-  private async anonymousAccount(): Promise<Account> {
-    const account = await this.options.accounts.find(ANONYMOUS_S3_KEY.accessKeyId);
+  private async anonymousAccount(served: Served): Promise<Account> {
+    const account = await this.options.accounts.find(ANONYMOUS_S3_KEY.accessKeyId, callerOf(served));
     if (account === undefined) throw notSigned();
     return account;
   }
@@ -181,6 +209,10 @@ class Listener {
     const overrides = [...query.keys()].some((name) => name.startsWith('response-'));
     return ['GET', 'HEAD'].includes(method) && this.options.publicBuckets.includes(bucket) && !overrides;
   }
+}
+
+function callerOf({ incoming, exchange }: Served): UnauthenticatedCaller {
+  return { address: stripIpv4MappedPrefix(incoming.socket.remoteAddress), isPresent: () => !exchange.isAbandoned };
 }
 
 function notSigned(): S3Error {

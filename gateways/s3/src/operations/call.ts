@@ -16,6 +16,14 @@ export interface S3RequestContext {
   readonly bucket: Bucket;
   readonly user: string;
   readonly region: string;
+  readonly maxXmlBytes: number;
+}
+
+/** Declares that an operation accepts a document of more than {@link MAX_XML_BYTES}. */
+export interface LargeXmlRule {
+  readonly maxBytes: number;
+  /** Runs before such a document is read. Throws unless the caller may use the operation. */
+  authorize(call: S3RequestContext): Promise<unknown>;
 }
 
 export type S3OperationHandler = (call: S3RequestContext) => Promise<Reply>;
@@ -23,7 +31,7 @@ export type S3OperationHandler = (call: S3RequestContext) => Promise<Reply>;
 export const NO_CONTENT: Reply = { status: 204 };
 
 /** The size limit of a document that is not a list of keys or parts. */
-const MAX_XML_BYTES = 64 << 10;
+export const MAX_XML_BYTES = 64 << 10;
 /** The documents for which an empty body is treated as an empty root element. */
 const OPTIONAL_DOCUMENTS = ['CreateBucketConfiguration', 'AccessControlPolicy'];
 
@@ -43,10 +51,10 @@ export async function fetchReadableEntry(call: S3RequestContext, name: S3XAttrNa
 }
 
 /** The body as a document with this root, checked against its checksum and the elements of the operation. */
-export async function readXmlBody(call: S3RequestContext, root: string, maxBytes = MAX_XML_BYTES): Promise<XmlElement> {
+export async function readXmlBody(call: S3RequestContext, root: string): Promise<XmlElement> {
   // The checksum in the headers of a completion is that of the object.
   const checksum = call.name === 'CompleteMultipartUpload' ? undefined : declaredChecksum(call.request);
-  const text = await call.payload.xml(maxBytes, checksum);
+  const text = await call.payload.xml(call.maxXmlBytes, checksum);
   if (text === '' && OPTIONAL_DOCUMENTS.includes(root)) return '';
   const document = parseXml(text, root);
   checkXmlElements(call.name, root, document);

@@ -21,11 +21,12 @@ import {
   noSuchUpload,
   partsOf,
   preconditionFailed,
+  publishedBy,
   putPart,
   removeUpload,
   type Upload,
 } from '../store/index.js';
-import { NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
+import { type LargeXmlRule, NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
 import {
   checksumHeaders,
   checksumXmlFields,
@@ -41,7 +42,15 @@ import {
 } from './fields.js';
 import { requestBodyContent } from './writing.js';
 
-const MAX_PARTS_XML_BYTES = 4 << 20;
+/** A client may repeat a completion whose response was lost. The upload no longer exists then. */
+export const LIST_OF_PARTS: LargeXmlRule = {
+  maxBytes: 4 << 20,
+  authorize: (call) =>
+    requireUpload(call).catch(async (error) => {
+      const { key, query } = call.request;
+      if ((await publishedBy(call.bucket, key, query.get('uploadId') ?? '')) === undefined) throw error;
+    }),
+};
 
 /** The upload that the request names. Throws NoSuchUpload. */
 export async function requireUpload({ request, bucket }: S3RequestContext): Promise<Upload> {
@@ -94,7 +103,7 @@ export async function completeMultipartUpload(call: S3RequestContext): Promise<R
     checksum: algorithm && value ? { algorithm, value } : undefined,
     checksumType: request.headers.get('x-amz-checksum-type')?.toUpperCase(),
     conditions: parseWritePreconditions(request),
-    parts: partsIn(await readXmlBody(call, 'CompleteMultipartUpload', MAX_PARTS_XML_BYTES)),
+    parts: partsIn(await readXmlBody(call, 'CompleteMultipartUpload')),
   };
   exchange.keepAlive();
   const { etag, checksum } = await completeUpload(bucket, completion);

@@ -10,7 +10,7 @@ import {
   headBucket,
   listBuckets,
 } from './buckets.js';
-import type { S3OperationHandler } from './call.js';
+import type { LargeXmlRule, S3OperationHandler } from './call.js';
 import { copyObject, uploadPartCopy } from './copying.js';
 import { deleteBucketCors, getBucketCors, putBucketCors } from './cors.js';
 import { rejectUnsupportedFields } from './field-checks.js';
@@ -20,16 +20,17 @@ import {
   abortMultipartUpload,
   completeMultipartUpload,
   createMultipartUpload,
+  LIST_OF_PARTS,
   listParts,
   uploadPart,
 } from './multipart.js';
 import { getObject, getObjectAttributes } from './reading.js';
 import { COMMON_FIELD_RULES, FIELD_RULES_BY_OPERATION, type OperationName } from './request-fields.js';
 import { deleteTagging, getTagging, putTagging } from './tagging.js';
-import { checkVersionId, deleteObject, deleteObjects, putObject } from './writing.js';
+import { checkVersionId, deleteObject, deleteObjects, LIST_OF_KEYS, putObject } from './writing.js';
 
 /** The name of an operation in the S3 API, and its code. */
-type Route = readonly [name: OperationName, operation: S3OperationHandler];
+type Route = readonly [name: OperationName, operation: S3OperationHandler, largeXml?: LargeXmlRule];
 
 /** By method and subresource. COPY stands for a PUT with `x-amz-copy-source`. */
 const SERVICE_ROUTES: Readonly<Record<string, Route>> = { GET: ['ListBuckets', listBuckets] };
@@ -44,7 +45,7 @@ const BUCKET_ROUTES: Readonly<Record<string, Route>> = {
   'GET uploads': ['ListMultipartUploads', listMultipartUploads],
   'GET location': ['GetBucketLocation', getBucketLocation],
   'GET versioning': ['GetBucketVersioning', getBucketVersioning],
-  'POST delete': ['DeleteObjects', deleteObjects],
+  'POST delete': ['DeleteObjects', deleteObjects, LIST_OF_KEYS],
   'GET acl': ['GetBucketAcl', getAcl],
   'PUT acl': ['PutBucketAcl', putAcl],
   'GET cors': ['GetBucketCors', getBucketCors],
@@ -74,9 +75,12 @@ const OBJECT_ROUTES: Readonly<Record<string, Route>> = {
   'PUT uploadId': ['UploadPart', uploadPart],
   'COPY uploadId': ['UploadPartCopy', uploadPartCopy],
   'GET uploadId': ['ListParts', listParts],
-  'POST uploadId': ['CompleteMultipartUpload', completeMultipartUpload],
+  'POST uploadId': ['CompleteMultipartUpload', completeMultipartUpload, LIST_OF_PARTS],
   'DELETE uploadId': ['AbortMultipartUpload', abortMultipartUpload],
 };
+
+/** All routes, by the kind of resource that they address. */
+export const S3_ROUTES = { service: SERVICE_ROUTES, bucket: BUCKET_ROUTES, object: OBJECT_ROUTES };
 
 /**
  * Query parameters that do not select the operation. Any other parameter does, so `DELETE ?policy` never deletes the
@@ -93,7 +97,7 @@ export function routeOf(request: S3Request): Route {
   const method = request.method === 'PUT' && headers.has('x-amz-copy-source') ? 'COPY' : request.method;
   const parameters = [...query.keys()].filter((name) => !HEADER_PARAMETER.test(name));
   const subresources = parameters.filter((name) => !ARGUMENTS.has(`?${name}`));
-  const routes = key !== '' ? OBJECT_ROUTES : bucket !== '' ? BUCKET_ROUTES : SERVICE_ROUTES;
+  const routes = S3_ROUTES[key !== '' ? 'object' : bucket !== '' ? 'bucket' : 'service'];
   if (bucket === '' && key !== '') throw new S3Error('InvalidBucketName', 'The request names a key, but no bucket.');
   const route = routes[[method, ...subresources].join(' ')];
   if (route === undefined || request.method === 'COPY') {

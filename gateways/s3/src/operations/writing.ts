@@ -4,7 +4,7 @@ import type { Reply } from '../http/index.js';
 import { malformedXml, type XmlFields, xmlChildren, xmlChildText, xmlDocument } from '../http/index.js';
 import { type DeclaredChecksum, declaredChecksum } from '../signature/index.js';
 import * as store from '../store/index.js';
-import { NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
+import { type LargeXmlRule, NO_CONTENT, readXmlBody, type S3RequestContext } from './call.js';
 import {
   checksumHeaders,
   etagHeaders,
@@ -17,7 +17,6 @@ import {
 /** The size limit of one PutObject, UploadPart or copy, as in S3. */
 export const MAX_PUT_BYTES = 5 * 2 ** 30;
 const MAX_DELETED_KEYS = 1000;
-const MAX_DELETE_XML_BYTES = 2 << 20;
 /** Deletions that run at the same time share a commit of the journal. */
 const PARALLEL_DELETES = 32;
 const DELETE_CONDITIONS = ['if-match', 'x-amz-if-match-size', 'x-amz-if-match-last-modified-time'];
@@ -59,10 +58,13 @@ export async function deleteObject({ request, bucket }: S3RequestContext): Promi
   return NO_CONTENT;
 }
 
+/** The permission to delete is checked for each key, so only the bucket can be checked before the keys are read. */
+export const LIST_OF_KEYS: LargeXmlRule = { maxBytes: 2 << 20, authorize: ({ bucket }) => bucket.require() };
+
 export async function deleteObjects(call: S3RequestContext): Promise<Reply> {
   const { bucket } = call;
   await bucket.require();
-  const document = await readXmlBody(call, 'Delete', MAX_DELETE_XML_BYTES);
+  const document = await readXmlBody(call, 'Delete');
   const objects = xmlChildren(document, 'Object').map((object) => ({
     Key: xmlChildText(object, 'Key') ?? '',
     VersionId: xmlChildText(object, 'VersionId'),

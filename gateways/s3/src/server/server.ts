@@ -1,10 +1,9 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { Clock } from '@rfs/base/env';
-import { serializePipelinedRequests } from '@rfs/base/http';
+import { limitRequests } from '@rfs/base/http';
 import type { CertificateWatcher } from '@rfs/base/tls';
-import { TlsTerminator, trackHttpConnections, WorkerHttpConnections, type WorkerHttpServer } from '@rfs/protocol/http';
+import { TlsTerminator, WorkerHttpConnections, type WorkerHttpServer } from '@rfs/protocol/http';
 
-const HEADERS_TIMEOUT_MS = 30_000;
 /** Longer than SDKs keep idle connections, so that they do not send a request into one that is being closed. */
 const KEEP_ALIVE_MS = 75_000;
 const DRAIN_MS = 5000;
@@ -19,14 +18,13 @@ export function openS3Server(
   clock: Clock,
 ): WorkerHttpServer {
   let isClosing = false;
-  const serve = serializePipelinedRequests((request, response) => {
+  const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS });
+  const serve = limitRequests(server, (request, response) => {
     // During shutdown, closes busy keep-alive connections too, so that their clients move to another gateway.
     if (isClosing) response.setHeader('Connection', 'close');
     listener(request, response);
   });
-  const timeouts = { requestTimeout: 0, headersTimeout: HEADERS_TIMEOUT_MS, keepAliveTimeout: KEEP_ALIVE_MS };
-  const server = createServer(timeouts, serve).on('checkContinue', serve);
-  trackHttpConnections(server);
+  server.on('request', serve).on('checkContinue', serve);
   const tls = certificate && new TlsTerminator('http/1.1', (socket) => server.emit('connection', socket), certificate);
   const connections = new WorkerHttpConnections(server, tls);
   return {

@@ -95,15 +95,21 @@ async function tryToComplete(bucket: Bucket, completion: CompleteUploadRequest):
   return digest;
 }
 
+/** The stored description of the object, if this upload has made it. */
+export async function publishedBy(bucket: Bucket, key: string, uploadId: string) {
+  const entry = await bucket.entry(key, ['s3.object']);
+  const stored = entry && decodeS3XAttr(entry, 's3.object');
+  return stored?.uploadId === uploadId ? stored : undefined;
+}
+
 /** The digest of the object, if this upload has made it. */
 async function publishedDigest(
   bucket: Bucket,
   { key, uploadId, parts }: CompleteUploadRequest,
 ): Promise<ContentDigest | undefined> {
   try {
-    const entry = await bucket.entry(key, ['s3.object']);
-    const stored = entry && decodeS3XAttr(entry, 's3.object');
-    if (stored?.uploadId !== uploadId || stored.etag !== etagOfParts(parts.map(({ etag }) => etag))) return undefined;
+    const stored = await publishedBy(bucket, key, uploadId);
+    if (stored === undefined || stored.etag !== etagOfParts(parts.map(({ etag }) => etag))) return undefined;
     const [object] = await openObject(bucket, key, false);
     return { etag: stored.etag, checksum: object.etag === stored.etag ? object.checksum : undefined };
   } catch (error) {

@@ -27,7 +27,7 @@ export {
   type ObjectStoreEnv,
   tooManyConflictsError,
 } from './bucket.js';
-export { type CompleteUploadRequest, completeUpload } from './complete-upload.js';
+export { type CompleteUploadRequest, completeUpload, publishedBy } from './complete-upload.js';
 export { checkObjectKey, isBucketName, isDirectoryKey, isServedBucketName, isValidObjectKey } from './keys.js';
 export { commonPrefixOf, type Listing, type ListQuery, listObjects } from './listing.js';
 export type { ObjectMetadata, StoredDigest } from './object-description.js';

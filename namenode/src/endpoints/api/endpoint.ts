@@ -1,8 +1,15 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { StoreCorruption } from '@rfs/base/store';
 import { failure, superuserRefusal } from '@rfs/protocol/exceptions';
-import { CSRF_HEADER, httpLoginOf, missingCsrfHeaderFailure, sendHttpRefusal } from '@rfs/protocol/http';
+import {
+  CSRF_HEADER,
+  httpLoginOf,
+  MAX_HTTP_BODY_BYTES,
+  missingCsrfHeaderFailure,
+  sendHttpRefusal,
+} from '@rfs/protocol/http';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import type { Caller } from '../../namespace/index.js';
 import { storeUnavailableRefusal } from '../../runtime/index.js';
 import { type NameserviceHttpClient, requestedScopeFingerprint } from '../nameservice-http-client.js';
 import { type HttpCallerOptions, resolveHttpCaller } from './callers.js';
@@ -31,32 +38,50 @@ export function addApiRoutes(scope: FastifyInstance, routes: readonly ApiRoute[]
     const own = routes.filter((route) => route.path === path).map(({ method }) => method);
     refuseUnsupportedHttpMethods(scope, `${API_PATH_PREFIX}${path}`, own);
   }
+  const callers = new WeakMap<FastifyRequest, Caller>();
   for (const route of routes) {
     scope.route({
       method: route.method,
       url: `${API_PATH_PREFIX}${route.path}`,
+      bodyLimit: route.maxBodyBytes ?? MAX_HTTP_BODY_BYTES,
+      onRequest: async (request, reply) => {
+        const caller = await authorize(request, route, options.callers);
+        return isFailure(caller) ? sendRefusal(request, reply, caller) : void callers.set(request, caller);
+      },
       handler: async (request, reply) => {
-        const response = await responseTo(request, reply, route, options);
-        if (!isFailure(response)) return response;
-        // A follower forwards calls to the leader, so it refuses as a standby only while there is no leader. Another
-        // nameservice that requests a partial result finds the leader itself.
-        const hasNoLeader = response.code === 'StandbyException' && requestedScopeFingerprint(request) === undefined;
-        return sendHttpRefusal(reply, hasNoLeader ? noLeader() : response);
+        const response = await responseTo(request, reply, route, callers.get(request) as Caller, options);
+        return isFailure(response) ? sendRefusal(request, reply, response) : response;
       },
     });
   }
+}
+
+function sendRefusal(request: FastifyRequest, reply: FastifyReply, refusal: Failure): FastifyReply {
+  // A follower forwards calls to the leader, so it refuses as a standby only while there is no leader. Another
+  // nameservice that requests a partial result finds the leader itself.
+  const hasNoLeader = refusal.code === 'StandbyException' && requestedScopeFingerprint(request) === undefined;
+  return sendHttpRefusal(reply, hasNoLeader ? noLeader() : refusal);
+}
+
+/** Returns the caller if they may use the route. Runs before the body is read. */
+async function authorize(
+  request: FastifyRequest,
+  route: ApiRoute,
+  callers: HttpCallerOptions,
+): Promise<Caller | Failure> {
+  if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeaderFailure();
+  const caller = await resolveHttpCaller(request, callers);
+  if (isFailure(caller)) return caller;
+  return route.method === 'POST' && !route.anyUser && !caller.superuserByRight ? superuserRefusal(caller.user) : caller;
 }
 
 async function responseTo(
   request: FastifyRequest,
   reply: FastifyReply,
   route: ApiRoute,
-  { callers, others, nameservices, checkState, recordAction }: ApiOptions,
+  caller: Caller,
+  { others, nameservices, checkState, recordAction }: ApiOptions,
 ): Promise<unknown> {
-  if (route.method === 'POST' && request.headers[CSRF_HEADER] === undefined) return missingCsrfHeaderFailure();
-  const caller = await resolveHttpCaller(request, callers);
-  if (isFailure(caller)) return caller;
-  if (route.method === 'POST' && !route.anyUser && !caller.superuserByRight) return superuserRefusal(caller.user);
   const query = parseQueryParameters(route.query, request.query);
   if (isFailure(query)) return query;
   const invalid = route.body && validateAgainstSchema('body', route.body, request.body ?? {});
@@ -103,13 +128,12 @@ function noLeader(): Failure {
 /** Refuses the methods that a path does not support, and lists the supported ones. */
 export function refuseUnsupportedHttpMethods(scope: FastifyInstance, url: string, own: readonly string[]): void {
   const allowed = [...own, ...(own.includes('GET') ? ['HEAD'] : []), 'OPTIONS'];
-  scope.options(url, (_request, reply) => reply.header('Allow', allowed.join(', ')).code(204).send());
-  scope.route({
-    method: scope.supportedMethods.filter((method) => !allowed.includes(method)),
-    url,
-    handler: (request, reply) => {
-      const refusal = failure('UnsupportedOperationException', `${request.method} is not supported`);
-      return sendHttpRefusal(reply.header('Allow', allowed.join(', ')), refusal, 405);
-    },
-  });
+  // This runs before fastify reads the body.
+  const onRequest = (request: FastifyRequest, reply: FastifyReply): void => {
+    void reply.header('Allow', allowed.join(', '));
+    if (request.method === 'OPTIONS') void reply.code(204).send();
+    else sendHttpRefusal(reply, failure('UnsupportedOperationException', `${request.method} is not supported`), 405);
+  };
+  const method = scope.supportedMethods.filter((each) => each === 'OPTIONS' || !allowed.includes(each));
+  scope.route({ method, url, onRequest, handler: onRequest });
 }

@@ -39,6 +39,8 @@ export interface ApiRoute {
   readonly by: RouteServingNamenode;
   /** If unset, only superusers may POST. If set, `run` must check the permissions. */
   readonly anyUser?: true;
+  /** Raises the limit on the body, for the callers who may use the route. */
+  readonly maxBodyBytes?: number;
   run(request: ApiRequest): unknown;
   /** Set for a read of the namespace. In a federation, each nameservice returns a partial result. */
   readonly parts?: FederatedRouteSpec;
@@ -84,6 +86,7 @@ export function definePostRoute<R extends TSchema, B extends TSchema>(
   facts: Facts<R> & {
     readonly body: B;
     readonly anyUser?: true;
+    readonly maxBodyBytes?: number;
     run(request: ApiRequest<unknown, Static<B>>): Result<Static<R>>;
     action?(request: ApiRequest<unknown, Static<B>>): string;
     warn?(request: ApiRequest<unknown, Static<B>>): Result<readonly string[]>;

@@ -1,6 +1,6 @@
 import type { ServerResponse } from 'node:http';
 import { isFromBrowser } from '@rfs/base/http';
-import { type HttpPlugin, httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
+import { FINITE_TRANSFER, type HttpPlugin, httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
 import type { Identity } from '@rfs/protocol/service';
 import type { FsckNameservices, FsckOutputStream, FsckRequest } from '../../admin/index.js';
 import type { PathNameserviceScope } from '../../federation/index.js';
@@ -27,7 +27,7 @@ export function fsckEndpoint({ start, nameservices }: FsckEndpointOptions): Http
   return (scope) => {
     // `hdfs fsck` logs in with this request (KerberosAuthenticator).
     scope.options('/fsck', (_request, reply) => reply.header('Allow', 'GET, HEAD, OPTIONS').send());
-    scope.get('/fsck', (request, reply) => {
+    scope.get('/fsck', { config: FINITE_TRANSFER }, (request, reply) => {
       const mark = request.url.indexOf('?');
       const parameters = new URLSearchParams(mark < 0 ? '' : request.url.slice(mark + 1));
       const changes = CHANGES.filter((name) => parameters.has(name));

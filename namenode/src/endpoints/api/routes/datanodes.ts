@@ -45,6 +45,7 @@ export function datanodeRoutes(
       summary: 'Decommissions datanodes, puts them into maintenance for a while, or takes them back into service.',
       by: 'leader',
       body: datanodeAdminRequestSchema,
+      maxBodyBytes: 1 << 20,
       reply: adminActionResponseSchema,
       action: ({ body }) => `${ACTIONS[body.action]} ${formatShortNameList(body.datanodes)}.`,
       warn: ({ body }) =>
