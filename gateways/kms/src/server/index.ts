@@ -1,1 +1,2 @@
 export { startKms } from './kms.js';
+export { KMS_OPERATIONS } from './operations.js';
