@@ -26,8 +26,8 @@ export interface RecoveryPlan<T> {
  *   win. (HDFS can never recover a block whose finalized replicas have different lengths.)
  * - Otherwise replicas that were being written decide. They are truncated to the shortest one, since each has all
  *   acknowledged data.
- * - If none was being written, the replicas that a power loss has left count too. Any replica may then have lost its end,
- *   also a finalized one, so the longest decides. (HDFS truncates them to the shortest, and so loses data that others
+ * - If none was being written, the replicas from before a restart count too. A power loss or a failed file system may have
+ *   cut any of them, also a finalized one, so the longest decides. (HDFS truncates them to the shortest, and so loses data that others
  *   still have.)
  * @param truncateTo the new length if a client truncates the block. Some replicas may already have been cut by an earlier
  * attempt and others not. All of them take part. (HDFS can never recover such a block.)

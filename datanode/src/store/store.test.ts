@@ -202,6 +202,16 @@ test('recoverAppend and recoverClose accept both finalized and unfinished replic
   await fixture.end();
 });
 
+test('a replica from before a restart takes part in a recovery as RWR, also without a reboot', async () => {
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(2000);
+  const writer = await createTestReplica(fixture.store, makeTestBlock(14));
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
+  await fixture.crash();
+  assert.equal((await initReplicaRecovery(fixture.store, makeTestBlock(14), 1002))?.originalState, 'RWR');
+  await fixture.end();
+});
+
 test('block recovery truncates the replica to the agreed length and gives it the recovery stamp', async () => {
   const fixture = await new ReplicaStoreFixture().start();
   const data = seededBytes(2000);

@@ -369,6 +369,19 @@ test('locations are sorted for the reader: its host, its rack, the rest', () => 
   assert.deepEqual(order('10.0.0.4')?.slice(0, 2), ['dn4', 'dn2']);
 });
 
+test('readers of an open block get a restarted datanode last, until it has rejoined the pipeline', () => {
+  const cluster = new BlockManagerHarness().start(3).lead();
+  const pipeline = [0, 1, 2].map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
+  cluster.blocks.events.blockAllocated(B, GS, 1 as InodeId, 3, pipeline);
+  cluster.fullReport(0, [{ id: B, stamp: GS, lengthBytes: 10, state: ReplicaState.RWR }]);
+  cluster.settle();
+  const reader = { datanode: cluster.blocks.datanodes.get(testDatanodeUuid(0)), rackPath: '/r0' };
+  const position = () => cluster.blocks.locations(B, reader)?.storages.findIndex(({ id }) => id === testStorageId(0));
+  assert.equal(position(), 2);
+  cluster.blocks.events.blockReopened(B, (GS + 1) as GenerationStamp, 0, pipeline);
+  assert.equal(position(), 0);
+});
+
 test('an RWR replica of a complete block is corrupt, an RBW replica is ignored', () => {
   const cluster = new BlockManagerHarness().start(3).lead();
   cluster.write(B, 2, 0, 1);

@@ -55,8 +55,7 @@ export function initReplicaRecovery(
       blockId: open.blockId,
       generationStamp: open.generationStamp,
       lengthBytes: open.onDiskBytes,
-      // A replica with all acknowledged data is as good as if this datanode had never stopped.
-      originalState: open.recoveredFrom === 'RWR' && open.hasAllAcked ? 'RBW' : open.recoveredFrom,
+      originalState: open.recoveredFrom,
     };
   });
   return store.unlessStalled(block.blockId, reserving);

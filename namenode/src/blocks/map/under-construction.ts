@@ -43,6 +43,8 @@ export class BlockUnderConstruction {
   /** The datanodes listed in the latest recovery command, whose replicas the primary queries. */
   requested: readonly Datanode[] = [];
   private readonly isGroup: boolean;
+  /** The generation stamp of each replica that was reported as RWR. Rejoining the pipeline gives it a newer one. */
+  private restartedStamps: Map<DatanodeStorageInfo, GenerationStamp> | undefined = undefined;
 
   constructor(expected: readonly StorageRef[], isGroup: boolean) {
     this.expected = expected;
@@ -92,8 +94,14 @@ export class BlockUnderConstruction {
   }
 
   /** Records that a storage has reported its replica as RWR, which has no writer. */
-  interrupt(storage: DatanodeStorageInfo, blockIndex: number): void {
-    if (this.isGroup && this.expects(storage, blockIndex)) this.interrupted |= 1 << blockIndex;
+  interrupt(storage: DatanodeStorageInfo, blockIndex: number, stamp: GenerationStamp): void {
+    if (!this.isGroup) this.restartedStamps = (this.restartedStamps ?? new Map()).set(storage, stamp);
+    else if (this.expects(storage, blockIndex)) this.interrupted |= 1 << blockIndex;
+  }
+
+  /** True if the storage's replica is from before a restart, and has not rejoined the pipeline with this stamp. */
+  hasRestarted(storage: DatanodeStorageInfo, stamp: GenerationStamp): boolean {
+    return (this.restartedStamps?.get(storage) ?? 0) >= stamp;
   }
 
   forget(storage: DatanodeStorageInfo, blockIndex: number): void {

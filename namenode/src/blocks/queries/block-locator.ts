@@ -83,8 +83,10 @@ export class BlockLocator {
       return this.ofGroup(purpose === 'read' && !corrupt ? this.withoutSilent(slot, found) : found, corrupt);
     }
     if (open !== undefined) {
-      const storages = recovery.locations(slot, open);
-      return { storages: this.sort(storages, reader), corrupt: false };
+      // A reader takes the length from the first datanode, and one that has restarted may have lost the end.
+      const rank = (storage: DatanodeStorageInfo): number => Number(open.hasRestarted(storage, map.stampOf(slot)));
+      const storages = this.sort(recovery.locations(slot, open), reader).sort((a, b) => rank(a) - rank(b));
+      return { storages, corrupt: false };
     }
     const good = this.readable(slot, UNUSABLE_REPLICA_MASK);
     if (good.length > 0) return { storages: this.sort(good, reader), corrupt: false };

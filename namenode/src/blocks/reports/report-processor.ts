@@ -144,7 +144,7 @@ export class ReplicaReportProcessor {
         else this.unfinalized(slot, storage, blockIndex, ref, epoch);
         return;
       case 'writing':
-        if (state === ReplicaState.RWR) map.open.get(slot)?.interrupt(storage, blockIndex);
+        if (state === ReplicaState.RWR) map.open.get(slot)?.interrupt(storage, blockIndex, stamp);
         this.writing(slot, storage, blockIndex, ref, stamp, lengthBytes, epoch);
         return;
       case 'finalized':

@@ -131,8 +131,7 @@ export class SimReplicaOperations {
       blockId: id as ReplicaRecoveryInfo['blockId'],
       generationStamp: replica.stamp as ReplicaRecoveryInfo['generationStamp'],
       lengthBytes: replica.text.length,
-      // Like a real datanode, it reports a replica from before its restart as one that is being written.
-      originalState: replica.recoveredFrom === 'RWR' && !replica.isTorn ? 'RBW' : replica.recoveredFrom,
+      originalState: replica.recoveredFrom,
     };
   }
 
