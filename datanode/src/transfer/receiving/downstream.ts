@@ -6,7 +6,7 @@ import {
   OpWriteBlockProto,
   PipelineAckProto,
 } from '@rfs/protocol/messages';
-import { Op } from '@rfs/protocol/transfer';
+import { HEARTBEAT_SEQNO, Op } from '@rfs/protocol/transfer';
 import { connectToPeer } from '../handshake.js';
 import type { DataTransferDeps } from '../service.js';
 import type { DataConnection } from '../wire/connection.js';
@@ -36,7 +36,10 @@ export interface DownstreamListener {
 export class DownstreamDatanode {
   readonly connection: DataConnection;
   readonly readTimeoutMs: number;
-  /** Since when the next ack is awaited, in monotonic ms; infinite while all packets are acknowledged. */
+  /**
+   * Since when the next ack is awaited, in monotonic ms; infinite while all packets are acknowledged. Heartbeats do not
+   * count: nobody waits for them, and an idle writer survives only a few recoveries.
+   */
   awaitedSinceMs = Number.POSITIVE_INFINITY;
   private unacknowledged = 0;
   private listener: DownstreamListener | null = null;
@@ -127,12 +130,12 @@ export class DownstreamDatanode {
         const ack = this.connection.inbound.nextMessage(PipelineAckProto);
         if (ack === null) break;
         acks.push(ack);
+        if (ack.seqno !== HEARTBEAT_SEQNO) this.unacknowledged--;
         if (ack.seqno !== this.timed?.seqno) continue;
         this.ackSeconds.observe((this.connection.context.clock.monotonicMs() - this.timed.sentMs) / 1000);
         this.timed = null;
       }
       if (acks.length === 0) return;
-      this.unacknowledged -= acks.length;
       this.awaitedSinceMs =
         this.unacknowledged > 0 ? this.connection.context.clock.monotonicMs() : Number.POSITIVE_INFINITY;
       listener.downstreamAcks(acks);
@@ -146,7 +149,7 @@ export class DownstreamDatanode {
     this.unsentBytes += packet.lengthBytes;
     this.times.packets++;
     this.timed ??= { seqno: packet.seqno, sentMs: this.connection.context.clock.monotonicMs() };
-    if (this.unacknowledged++ === 0) this.awaitedSinceMs = this.timed.sentMs;
+    if (packet.seqno !== HEARTBEAT_SEQNO && this.unacknowledged++ === 0) this.awaitedSinceMs = this.timed.sentMs;
     this.connection.send(packet.bytes, this.sent);
   }
 

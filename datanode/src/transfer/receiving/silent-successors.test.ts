@@ -3,6 +3,8 @@ import { test } from 'node:test';
 import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import type { OpWriteBlockProto } from '@rfs/protocol/messages';
+import { HEARTBEAT_SEQNO } from '@rfs/protocol/transfer';
+import { DownstreamDatanode } from './downstream.js';
 import { SilentSuccessorMonitor } from './silent-successors.js';
 
 function isDropped({
@@ -32,4 +34,14 @@ test('a successor is dropped only if it is overdue, silent and replaceable, and 
     { clientName: 'go-hdfs-1' },
   ])
     assert.equal(isDropped(other), false, JSON.stringify(other));
+});
+
+test('a successor is not overdue while only heartbeats await their acks', () => {
+  const connection = { context: { clock: new VirtualClock() }, send: () => undefined };
+  const successor = new DownstreamDatanode(connection as never, 60_000, undefined as never);
+  const awaitedAfter = (seqno: number): number => {
+    successor.forward({ seqno, lengthBytes: 0, retain: () => undefined } as never);
+    return successor.awaitedSinceMs;
+  };
+  assert.deepEqual([HEARTBEAT_SEQNO, 0].map(awaitedAfter), [Number.POSITIVE_INFINITY, 0]);
 });
