@@ -161,10 +161,10 @@ export class DataLayer {
     return { host: address.host, port };
   }
 
-  /** Sends the restart ack to the clients that write. */
-  readonly announceRestart = (): void => {
-    for (const { channel } of this.threads.workers) channel.notify('announceRestart');
-  };
+  /** Sends the restart ack to idle writers, or to all if this datanode is certain to return. */
+  announceRestart(isCertain: boolean): void {
+    for (const { channel } of this.threads.workers) channel.notify('announceRestart', isCertain);
+  }
 
   /**
    * Saves the replica maps for the next start, and logs the outcome. Call it only after all services have stopped in order.

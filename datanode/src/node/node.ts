@@ -79,12 +79,7 @@ async function build(base: DatanodeBaseServices): Promise<RunningDatanode> {
     datanodeUuid,
     close: async () => {
       const deadlineMs = env.clock.monotonicMs() + SAVE_DEADLINE_MS;
-      await drainPipelinesForShutdown(
-        namenodes,
-        counters,
-        env.clock,
-        shouldRestart ? dataLayer.announceRestart : undefined,
-      );
+      await drainPipelinesForShutdown(namenodes, counters, env.clock, () => dataLayer.announceRestart(shouldRestart));
       if (await lifecycle.close()) await dataLayer.saveReplicaMaps(deadlineMs - env.clock.monotonicMs());
       await storageLifecycle.close();
     },

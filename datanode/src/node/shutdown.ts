@@ -13,13 +13,13 @@ const POLL_MS = 20;
 /**
  * Prepares the shutdown of a datanode: no new pipelines go through it, and existing ones may finish. Otherwise some
  * clients would fail: colinmarc/hdfs cannot recover a pipeline, and hdfs-native cannot do it with only three datanodes.
- * @param announceRestart sends the restart ack to the remaining writers. Undefined unless the datanode stops for an upgrade
+ * @param announceRestart sends the restart ack to those remaining writers that need it
  */
 export async function drainPipelinesForShutdown(
   pool: BlockPoolService,
   counters: Pick<TransferCounters, 'writers'>,
   clock: Clock,
-  announceRestart: (() => void) | undefined,
+  announceRestart: () => void,
 ): Promise<void> {
   if (!pool.namenodes.some(({ isRegistered }) => isRegistered)) return;
   pool.announceShutdown();
@@ -28,7 +28,6 @@ export async function drainPipelinesForShutdown(
     if (pool.isShutdownKnown) quietFromMs = Math.min(quietFromMs, nowMs + ARRIVAL_MS);
     return nowMs >= quietFromMs && counters.writers === 0 && pool.isShutdownKnown;
   });
-  if (announceRestart === undefined) return;
   announceRestart();
   await pollUntil(clock, RESTART_ACK_MS, () => counters.writers === 0);
 }

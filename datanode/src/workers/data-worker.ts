@@ -125,7 +125,7 @@ export class DataWorker {
       if (pool !== null) this.service ??= this.openPool(pool);
     },
     stopWrite: (write) => this.writes.stop(write),
-    announceRestart: () => this.writes.announceRestart(),
+    announceRestart: (isCertain) => this.writes.announceRestart(isCertain),
     dropSilent: (silent) => this.service?.successors.drop(silent),
     evict: (connection) => this.admissions.evict(connection),
     closePorts: () => this.dataPort.close(),

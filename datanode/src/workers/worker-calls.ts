@@ -51,8 +51,8 @@ export interface MainToWorkerCalls {
   update(state: StateForWorkers): void;
   /** Stops a write because another operation needs the replica. The worker responds by calling `endWrite`. */
   stopWrite(write: number): void;
-  /** Sends the restart ack to the clients that write. */
-  announceRestart(): void;
+  /** See `BlockReceiver.announceRestart`. */
+  announceRestart(isCertain: boolean): void;
   /** Lets pipelines drop these datanodes. See SilentSuccessorMonitor. */
   dropSilent(silent: readonly RfsSilentDatanodeProto[]): void;
   /** Closes a connection to make room for another one. */

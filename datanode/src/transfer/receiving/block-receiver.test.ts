@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import { OpWriteBlockProto_BlockConstructionStage as Stage, Status } from '@rfs/protocol/messages';
+import { HEARTBEAT_SEQNO } from '@rfs/protocol/transfer';
 import { TestBlockWriter, testBlock, testClientContext, testData } from '../client.fixture.js';
 import { TransferTestDatanode } from '../node.fixture.js';
 import { ConnectionLost } from '../wire/connection-lost.js';
@@ -38,4 +39,20 @@ test('a writer that does not read its acks does not hold up the recovery of its 
   const recovery = { stage: Stage.PIPELINE_SETUP_STREAMING_RECOVERY, newStamp: 1002 };
   const next = await TestBlockWriter.open(client, [node.info], testBlock(1), recovery);
   assert.equal(next.reply?.status, Status.SUCCESS);
+});
+
+test('a datanode that may not return sends the restart ack only to writers that have sent nothing but heartbeats', async (t) => {
+  const node = await TransferTestDatanode.start();
+  t.after(() => node.end());
+  const idle = await TestBlockWriter.open(client, [node.info], testBlock(1));
+  const busy = await TestBlockWriter.open(client, [node.info], testBlock(2));
+  for (const { connection } of [idle, busy]) t.after(() => connection.destroy());
+  idle.packet(0, new Uint8Array(0), { seqno: HEARTBEAT_SEQNO });
+  await idle.ack();
+  await busy.send(testData(512));
+  node.worker.calls.announceRestart(false);
+  assert.deepEqual((await idle.ack()).reply, [Status.OOB_RESTART]);
+  await busy.send(testData(1024), 512, 512);
+  node.worker.calls.announceRestart(true);
+  assert.deepEqual((await busy.ack()).reply, [Status.OOB_RESTART]);
 });

@@ -79,6 +79,8 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
   private inPipeline: ReplicaInPipeline | null = null;
   private coalescer: SocketReadCoalescer | null = null;
   private ackedBytes = 0;
+  /** True once a packet other than a heartbeat was acknowledged. */
+  private hasAckedPacket = false;
   private state: ReceiverState = 'opening';
   private flow: Flow = 'reading';
   /** Null if there is no next datanode, or it has disconnected. */
@@ -141,9 +143,14 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
     await this.closing;
   }
 
-  /** The connection stays open until the client closes it, because a reset could overtake the ack. */
-  announceRestart(): void {
-    if (!this.options.acks || this.state !== 'receiving') return;
+  /**
+   * Sends the restart ack. The connection stays open until the client closes it, because a reset could overtake the ack.
+   * @param isCertain false if this datanode may not return. A client on this host would wait 30 s for it, so only an idle
+   * client then gets the ack: Hadoop's client gives up after five recoveries without an acknowledged packet in between,
+   * and does not count those that follow this ack (DataStreamer.processDatanodeOrExternalError)
+   */
+  announceRestart(isCertain: boolean): void {
+    if (!this.options.acks || this.state !== 'receiving' || (this.hasAckedPacket && !isCertain)) return;
     this.responder.announceRestart();
     this.flushAcks();
   }
@@ -191,6 +198,7 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
   }
 
   sendAck(ack: PipelineAckProto): void {
+    this.hasAckedPacket ||= ack.seqno >= 0;
     if (this.options.acks && !this.hasEnded) writeDelimitedMessage(this.acks, PipelineAckCodec, ack);
   }
 

@@ -15,7 +15,7 @@ export interface PipelineReplicaWriter extends ActiveReplicaWriter, ReplicaWrite
   /** Called with the opened replica. `stop` may be called earlier. */
   opened(replica: ReplicaInPipeline): void;
   /** Tells a client that this datanode restarts. */
-  announceRestart?(): void;
+  announceRestart?(isCertain: boolean): void;
 }
 
 /** The replicas that one worker writes. */
@@ -66,8 +66,9 @@ export class ActiveReplicaWrites {
   }
 
   /** Sends the restart ack to the writers of replicated blocks. The writer of an internal block cannot resume it. */
-  announceRestart(): void {
-    for (const { blockId, client } of this.clients.values()) if (!isStripedId(blockId)) client.announceRestart?.();
+  announceRestart(isCertain: boolean): void {
+    for (const { blockId, client } of this.clients.values())
+      if (!isStripedId(blockId)) client.announceRestart?.(isCertain);
   }
 }
 
