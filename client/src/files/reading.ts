@@ -8,16 +8,13 @@ const MAX_READ_FILE_BYTES = 2 ** 31 - 1;
 /** As in the read streams of `node:fs`. */
 const HIGH_WATER_MARK_BYTES = 64 * 1024;
 
-/**
- * Opens a file at an absolute path, with all bytes that the session has written to it. Reading fails rather than go on in
- * another file that has replaced it.
- */
+/** Opens a file at an absolute path, with all bytes that the session has written to it. */
 export async function openInput({ unflushed }: Session, client: DfsClient, path: string): Promise<DfsInputStream> {
   if (unflushed.size > 0 && !path.includes('/.snapshot/')) {
     const status = await client.getFileLinkInfo(path);
     if (status !== undefined) await unflushed.get(status.fileId)?.();
   }
-  return client.open(path, { sameFile: true });
+  return client.open(path);
 }
 
 /** The bytes from `position` to the end of the file, or their text. */

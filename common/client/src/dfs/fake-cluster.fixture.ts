@@ -31,7 +31,8 @@ interface FakeFile {
   readonly blockSize: number;
   readonly replication: number;
   readonly ecPolicy: ErasureCodingPolicyProto | undefined;
-  id: number;
+  /** The content version. Undefined by default, as with Apache's namenode. */
+  version?: string;
   closed: boolean;
 }
 
@@ -55,7 +56,6 @@ export class FakeCluster {
   notYet = 0;
   private server: RpcServer | undefined;
   private nextId = 1000;
-  private nextFileId = 1;
   private readonly clients: DfsClient[] = [];
 
   static async start(datanodes: number): Promise<FakeCluster> {
@@ -135,7 +135,7 @@ export class FakeCluster {
           return;
         }
         const ecPolicy = ecPolicyName === undefined ? undefined : SMALL_CELL_EC_POLICY;
-        this.files.set(src, { blocks: [], blockSize, replication, ecPolicy, id: this.nextFileId++, closed: false });
+        this.files.set(src, { blocks: [], blockSize, replication, ecPolicy, closed: false });
         call.reply({ fs: this.status(src) });
       },
       append: (call, { src, flag }) => {
@@ -236,7 +236,7 @@ export class FakeCluster {
             isLastBlockComplete: true,
             lastBlock: all.at(-1),
             ecPolicy: file.ecPolicy,
-            rfsFileId: file.id,
+            rfsVersion: file.version,
           },
         });
       },

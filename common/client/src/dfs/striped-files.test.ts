@@ -128,12 +128,13 @@ test('a reader continues when its file is converted, but not when it is replaced
     await out.write(BYTES);
     await out.close();
     const old = cluster.files.get('/a')!;
+    old.version = 'first';
     const input = await client.open('/a');
     await put(client, '/a');
-    if (isSameFile) cluster.files.get('/a')!.id = old.id;
+    cluster.files.get('/a')!.version = isSameFile ? 'first' : 'second';
     for (const node of cluster.nodes.values()) node.blocks.delete(old.blocks[1]!.block.blockId);
     const into = Buffer.alloc(BYTES.length);
-    if (!isSameFile) await assert.rejects(input.read(0, into), /Could not obtain block/);
+    if (!isSameFile) await assert.rejects(input.read(0, into), /was replaced or truncated/);
     else assert.ok((await input.read(0, into)) === BYTES.length && into.equals(BYTES));
   }
 });

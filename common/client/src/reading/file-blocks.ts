@@ -6,23 +6,13 @@ import type { NamenodeCalls } from '../namenodes/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { type DatanodeRpcIdentity, fetchVisibleLength, type LastBlockLength } from './visible-length.js';
 
-const NO_IV = new Uint8Array(0);
-
-/** What a reader knows of its file. It is checked whenever blocks are located. */
+/** What a caller knows of a file from an earlier call. It is checked when the file is opened, and needs an rfs namenode. */
 export interface ExpectedFileVersion {
-  /** Opening and reading throw FileNotFoundException when the path leads to another inode than this one. */
+  /** Opening throws FileNotFoundException when the path leads to another inode than this one. */
   readonly fileId?: number | undefined;
-  /**
-   * Like `fileId`, using the inode of the first response. Apache's namenode does not return it, so nothing is checked
-   * there.
-   */
-  readonly sameFile?: boolean;
-  /** Opening and reading throw InvalidPathHandleException if the file has a different content version. */
+  /** Opening throws InvalidPathHandleException if the file has a different content version. */
   readonly version?: string | undefined;
-  /**
-   * Allows appends, but no replacement or truncation of the content, since the file had `version` and since it was
-   * opened. Apache's namenode does not check this.
-   */
+  /** Also accepts a file that has only been appended to since it had `version`. */
   readonly allowsAppends?: boolean;
   /**
    * The assumed length of an unfinished last block. Its datanodes are not queried, and reading fails where it really
@@ -41,13 +31,21 @@ export interface FileBlock {
   readonly located: LocatedBlockProto;
   /** Undefined for a replicated block. */
   readonly policy: ErasureCodingPolicy | undefined;
-  /** The inode that the block belongs to. Apache's namenode does not return it. */
-  readonly fileId: number | undefined;
+}
+
+/** A file as it was when it was opened. */
+interface OpenedFile {
+  readonly lengthBytes: number;
+  /** The block with the last byte; undefined for an empty file. */
+  readonly lastBlockId: number | undefined;
+  readonly isClosed: boolean;
+  readonly version: string | undefined;
+  readonly encryption: FileEncryptionInfoProto | undefined;
 }
 
 /**
- * The blocks of a file and their locations, which are prefetched as the file is read. While a file is being written,
- * the datanodes report the visible length of its last block.
+ * The blocks of one version of a file and their locations, which are prefetched as the file is read. While a file is
+ * being written, the datanodes report the visible length of its last block.
  */
 export class FileBlocks {
   readonly path: string;
@@ -58,10 +56,7 @@ export class FileBlocks {
   private readonly expected: ExpectedFileVersion;
   /** Sorted by offset; they do not overlap. */
   private blocks: FileBlock[] = [];
-  private length = 0;
-  private closed = false;
-  /** The values from the first response. */
-  private first: Pick<LocatedBlocksProto, 'fileEncryptionInfo' | 'rfsFileId' | 'rfsVersion'> | undefined;
+  private opened: OpenedFile | undefined;
 
   constructor(
     path: string,
@@ -79,54 +74,98 @@ export class FileBlocks {
     this.caller = caller;
   }
 
-  /** How many bytes can be read, as far as is known now. */
+  /** How many bytes could be read when the file was opened. */
   get lengthBytes(): number {
-    return this.length;
+    return this.opened?.lengthBytes ?? 0;
   }
 
-  /** True when the file was not being written at the time of the last request. */
+  /** True when the file was not being written when it was opened. */
   get isClosed(): boolean {
-    return this.closed;
+    return this.opened?.isClosed ?? false;
   }
 
   /** Undefined for a file that is not encrypted. */
   get encryption(): FileEncryptionInfoProto | undefined {
-    return this.first?.fileEncryptionInfo;
+    return this.opened?.encryption;
   }
 
-  /** The content version at the first request. Undefined without `allowsAppends`, and with Apache's namenode. */
+  /** The content version when the file was opened. Undefined with Apache's namenode. */
   get version(): string | undefined {
-    return this.first?.rfsVersion;
+    return this.opened?.version;
   }
 
   /** Requests the first blocks and the length. */
   async open(): Promise<void> {
     for (let retries = this.settings.lastBlockLengthRetries; ; retries--) {
-      const last = await this.record(await this.locate(0));
-      if (last.kind === 'known') return;
+      const length = await this.openAt(0);
+      if (length.kind === 'known') return;
       if (retries <= 0) {
         throw refusalError(
           'IOException',
-          `Cannot obtain block length of the last block of ${this.path}: ${last.reason}`,
+          `Cannot obtain block length of the last block of ${this.path}: ${length.reason}`,
         );
       }
       await pause(this.clock, this.settings.lastBlockLengthRetryMs);
     }
   }
 
-  /** The block that contains the byte at `offset`; undefined at the end of the file. */
+  /** The block that contains the byte at `offset`; undefined at the end of the file. Throws like `refresh`. */
   async at(offset: number): Promise<FileBlock | undefined> {
-    const known = this.find(offset);
-    if (known !== undefined || offset >= this.length) return known;
-    await this.record(await this.locate(offset));
+    return this.find(offset) ?? (offset < this.lengthBytes ? this.refresh(offset) : undefined);
+  }
+
+  /**
+   * Requests the locations of the block at `offset` again. Throws InvalidPathHandleException if the file has been
+   * replaced or truncated since it was opened.
+   */
+  async refresh(offset: number): Promise<FileBlock | undefined> {
+    const located = await this.locate(offset, this.settings.readPrefetchBytes);
+    if (!(await this.hasOpenedContent(located)))
+      throw refusalError('InvalidPathHandleException', `${this.path} was replaced or truncated while it was read`);
+    this.blocks = this.blocks.filter((block) => offset < block.offset || offset >= block.offset + block.lengthBytes);
+    await this.record(located);
     return this.find(offset);
   }
 
-  /** Forgets the locations of the block at `offset` and requests them again. */
-  async refresh(offset: number): Promise<FileBlock | undefined> {
-    this.blocks = this.blocks.filter((block) => offset < block.offset || offset >= block.offset + block.lengthBytes);
-    await this.record(await this.locate(offset));
-    return this.find(offset);
+  /** Takes everything that identifies the content from one response. Returns the length of the file. */
+  private async openAt(offset: number): Promise<LastBlockLength> {
+    const { fileId, version, allowsAppends } = this.expected;
+    const located = await this.locate(offset, this.settings.readPrefetchBytes, version, allowsAppends);
+    if (fileId !== undefined && located.rfsFileId !== fileId) throw fileNotFound(this.path);
+    this.blocks = [];
+    const length = await this.record(located);
+    if (length.kind === 'unknown') return length;
+    const { lengthBytes } = length;
+    const lastBlockId = blockIdAt(located, lengthBytes - 1);
+    if (lengthBytes > 0 && lastBlockId === undefined) {
+      // The file ends with a block that has no readable bytes yet, and the block before it is beyond the requested range.
+      return offset === 0 && lengthBytes > 1
+        ? this.openAt(lengthBytes - 1)
+        : { kind: 'unknown', reason: 'the namenode does not name it' };
+    }
+    this.opened = {
+      lengthBytes,
+      lastBlockId,
+      isClosed: !located.underConstruction,
+      version: located.rfsVersion ?? version,
+      encryption: located.fileEncryptionInfo,
+    };
+    return length;
+  }
+
+  /**
+   * True if a response is about a file that begins with the bytes that were opened. Blocks are requested by path, and
+   * Hadoop's client continues in whichever file has that path by then. A block belongs to one file, and a file loses
+   * blocks only at its end, so it is enough that the last byte is still in the same block. Unlike the inode id, that
+   * reveals a truncate too, and Apache's namenode returns it. A conversion replaces the blocks but keeps the version.
+   */
+  private async hasOpenedContent(located: LocatedBlocksProto): Promise<boolean> {
+    const { lengthBytes, lastBlockId, version } = this.opened!;
+    if (version !== undefined && located.rfsVersion === version) return true;
+    const found = blockIdAt(located, lengthBytes - 1);
+    if (found !== undefined) return found === lastBlockId;
+    const atEnd = await this.locate(lengthBytes - 1, 1);
+    return atEnd.rfsFileId === located.rfsFileId && blockIdAt(atEnd, lengthBytes - 1) === lastBlockId;
   }
 
   private find(offset: number): FileBlock | undefined {
@@ -142,32 +181,25 @@ export class FileBlocks {
     return undefined;
   }
 
-  private async locate(offset: number): Promise<LocatedBlocksProto> {
-    const { sameFile, fileId = sameFile ? this.first?.rfsFileId : undefined, version } = this.expected;
+  private async locate(
+    offset: number,
+    length: number,
+    ifVersion?: string,
+    allowsAppends = ifVersion === undefined,
+  ): Promise<LocatedBlocksProto> {
     const { locations } = await this.namenodes.call('getBlockLocations', {
       src: this.path,
       offset,
-      length: this.settings.readPrefetchBytes,
-      rfsIfVersion: this.version ?? version,
-      rfsAllowsAppends: this.expected.allowsAppends,
+      length,
+      rfsIfVersion: ifVersion,
+      rfsAllowsAppends: allowsAppends,
       rfsIsRepair: this.expected.isRepair,
     });
-    if (locations === undefined || (fileId !== undefined && locations.rfsFileId !== fileId)) {
-      throw refusalError('FileNotFoundException', `File does not exist: ${this.path}`);
-    }
-    const { fileEncryptionInfo: encryption } = locations;
-    // Each file has its own IV, which a re-encryption keeps. The key of the old file would turn the new one into garbage.
-    if (this.first !== undefined && Buffer.compare(this.encryption?.iv ?? NO_IV, encryption?.iv ?? NO_IV) !== 0) {
-      throw refusalError('IOException', `${this.path} was replaced by another file while it was read`);
-    }
-    this.first ??= { fileEncryptionInfo: encryption, rfsFileId: locations.rfsFileId, rfsVersion: locations.rfsVersion };
+    if (locations === undefined) throw fileNotFound(this.path);
     return locations;
   }
 
-  /**
-   * Stores the blocks of a response. It does not change the length of the file while the length of the last block is
-   * unknown.
-   */
+  /** Stores the blocks of a response. Returns the length of the file, if that of its last block is known. */
   private async record(located: LocatedBlocksProto): Promise<LastBlockLength> {
     for (const block of located.blocks) {
       // The length of the last block is requested from its datanodes below.
@@ -186,9 +218,10 @@ export class FileBlocks {
       if (response.kind === 'unknown') return response;
       this.insert(toFileBlock(located, growing, response.lengthBytes));
     }
-    this.length = growing === undefined ? located.fileLength : growing.offset + response.lengthBytes;
-    this.closed = !located.underConstruction;
-    return response;
+    return {
+      kind: 'known',
+      lengthBytes: growing === undefined ? located.fileLength : growing.offset + response.lengthBytes,
+    };
   }
 
   private insert(block: FileBlock): void {
@@ -201,17 +234,26 @@ export class FileBlocks {
   }
 }
 
-function toFileBlock(
-  { ecPolicy, rfsFileId }: LocatedBlocksProto,
-  located: LocatedBlockProto,
-  lengthBytes: number,
-): FileBlock {
+function fileNotFound(path: string): Error {
+  return refusalError('FileNotFoundException', `File does not exist: ${path}`);
+}
+
+/** The id of the block with the byte at `position`, if the response has it. An unfinished block may have any length. */
+function blockIdAt(
+  { blocks, lastBlock, isLastBlockComplete }: LocatedBlocksProto,
+  position: number,
+): number | undefined {
+  if (lastBlock !== undefined && !isLastBlockComplete && position >= lastBlock.offset) return lastBlock.b.blockId;
+  const contains = ({ offset, b }: LocatedBlockProto) => position >= offset && position < offset + (b.numBytes ?? 0);
+  return (lastBlock !== undefined && contains(lastBlock) ? lastBlock : blocks.find(contains))?.b.blockId;
+}
+
+function toFileBlock({ ecPolicy }: LocatedBlocksProto, located: LocatedBlockProto, lengthBytes: number): FileBlock {
   const b = { ...located.b, numBytes: lengthBytes };
   return {
     offset: located.offset,
     lengthBytes,
     located: { ...located, b },
     policy: ecPolicy && ecPolicyFromProto(ecPolicy),
-    fileId: rfsFileId,
   };
 }

@@ -75,8 +75,6 @@ export class DfsInputStream {
   private readonly options: InputStreamOptions;
   private readonly blocks: FileBlocks;
   private key: FileEncryptionKey | undefined;
-  /** The length in `blocks` changes whenever they are located again. */
-  private length = 0;
 
   private constructor(options: InputStreamOptions) {
     this.options = options;
@@ -87,7 +85,6 @@ export class DfsInputStream {
   static async open(options: InputStreamOptions): Promise<DfsInputStream> {
     const stream = new DfsInputStream(options);
     await stream.blocks.open();
-    stream.length = stream.blocks.lengthBytes;
     const { encryption } = stream.blocks;
     if (encryption !== undefined) stream.key = await options.keyOf?.(encryption);
     return stream;
@@ -95,10 +92,10 @@ export class DfsInputStream {
 
   /** The number of bytes that could be read when the file was opened. */
   get lengthBytes(): number {
-    return this.length;
+    return this.blocks.lengthBytes;
   }
 
-  /** The content version when the file was opened. Undefined without `allowsAppends`, and with Apache's namenode. */
+  /** The content version when the file was opened. Undefined with Apache's namenode. */
   get version(): string | undefined {
     return this.blocks.version;
   }
@@ -132,6 +129,7 @@ export class DfsInputStream {
    * piece is valid until the next one is requested. If the caller leaves the loop early, only the connection is lost.
    * When a replica fails or hangs, the stream continues with another one. Corrupt replicas are reported to the namenode. When no
    * replica is left, it throws a FailureError (BlockMissingException) that names the file, the block and the replicas.
+   * Rather than continue in a file that was replaced or truncated, it throws InvalidPathHandleException.
    */
   stream(position = 0, lengthBytes = Number.MAX_SAFE_INTEGER): AsyncGenerator<Uint8Array, void> {
     const from = Math.max(0, position);
@@ -332,8 +330,7 @@ export class DfsInputStream {
     attempts.hasFreshToken = true;
     const fresh = await this.blocks.refresh(at);
     if (fresh?.located.b.blockId === block.located.b.blockId) return fresh;
-    const isSameFile = block.fileId !== undefined && fresh?.fileId === block.fileId;
-    if (isSameFile && fresh?.policy?.id !== block.policy?.id) throw new FileConverted(at);
+    if (fresh !== undefined) throw new FileConverted(at);
     attempts.isConclusive = false;
     throw this.missing(at, block, attempts);
   }
