@@ -5,7 +5,12 @@ import { BandwidthThrottler } from '@rfs/base/env';
 import { WorkerPool } from '@rfs/base/threads';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
-import { BlockPoolService, type DatanodeIdentity, KnownDatanodeAddresses } from '../reports/index.js';
+import {
+  BlockPoolService,
+  ClientWriterChecks,
+  type DatanodeIdentity,
+  KnownDatanodeAddresses,
+} from '../reports/index.js';
 import { type NamespaceIdentity, type ReplicaStore, type SlowDisk, saveReplicaMaps } from '../store/index.js';
 import {
   newSharedCounterMemory,
@@ -198,7 +203,14 @@ export class DataLayer {
     const count = workerCount(config);
     const shards = Array.from({ length: count }, () => newWorkerHistogramMemory(latencies));
     const datanodes = new KnownDatanodeAddresses(() => this.namenodes.namenodes, clock, log);
+    const writers = new ClientWriterChecks({
+      clock,
+      store: () => this.service.store,
+      namenodes: (block) => this.namenodes.callersFor(block),
+    });
+    this.base.lifecycle.add('writer checks', () => writers.stop());
     const deps = {
+      writers,
       pool: () => this.service,
       limits: new ConnectionLimits(config.live(transferSettings), this.slots, this.counters),
       peers: this.peers,

@@ -97,6 +97,7 @@ export interface NamenodeConnectionStatus {
 export interface BlockPoolActor {
   readonly name: string;
   readonly nameservice: string;
+  readonly nameserviceNumber: number | undefined;
   readonly member: number | undefined;
   readonly lastHeartbeat: Promise<unknown>;
   readonly caller: RpcCaller;
@@ -175,6 +176,20 @@ export class BlockPoolService implements Omit<ReplicaChangeListener, 'volumeFail
 
   get namenodes(): readonly BlockPoolActor[] {
     return this.actors;
+  }
+
+  /**
+   * The namenodes of each nameservice, for a query about a block. The nameservice that probably has the block comes first,
+   * and within each the active namenode.
+   */
+  callersFor({ blockId, generationStamp }: Block): RpcCaller[][] {
+    const owner = this.owners.probableOwner(blockId, generationStamp);
+    const rank = (actor: BlockPoolActor) =>
+      Number(actor.nameserviceNumber !== owner) * 2 + Number(!this.isActive(actor));
+    const callers = new Map<string, RpcCaller[]>();
+    for (const { nameservice, caller } of this.actors.toSorted((a, b) => rank(a) - rank(b)))
+      callers.set(nameservice, [...(callers.get(nameservice) ?? []), caller]);
+    return [...callers.values()];
   }
 
   /**

@@ -3,6 +3,7 @@ export type { NamenodeActorIntervals, ReportLatencies } from './actor-options.js
 export { AsyncDeleter } from './async-deleter.js';
 export type { IssuingNamenodeLookup, NamenodeConnectionStatus } from './block-pool-service.js';
 export { BlockPoolService } from './block-pool-service.js';
+export { ClientWriterChecks } from './client-writers.js';
 export { KnownDatanodeAddresses } from './cluster-datanodes.js';
 export { CommandProcessor } from './command-processor.js';
 export { type FullReportStepOptions, replicaStateToProto, VolumeBlockReport } from './full-report.js';

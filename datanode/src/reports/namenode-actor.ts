@@ -104,6 +104,11 @@ export class NamenodeActor implements BlockPoolActor {
     );
   }
 
+  /** The number of the namenode's nameservice; undefined outside a federation. */
+  get nameserviceNumber(): number | undefined {
+    return this.scope.nameservice;
+  }
+
   get caller(): RpcCaller {
     return this.options.caller;
   }

@@ -49,6 +49,11 @@ export class ReplicaNameserviceTracker {
     return this.leaders.has(owner) ? owner : undefined;
   }
 
+  /** The owner of the replica if it is known, and otherwise the nameservice that issued the generation stamp. */
+  probableOwner(id: BlockId, stamp: number): number {
+    return this.of(id) ?? issuingNameserviceOf(stamp, this.floorStamp);
+  }
+
   /** Records a heartbeat response from a namenode. */
   onHeartbeatResponse(scope: RfsReportScopeProto, isLeader: boolean, nowMs: number, heartbeatMs: number): void {
     const silentMs = MAX_MISSED_HEARTBEATS * heartbeatMs;

@@ -45,6 +45,9 @@ export type AccessRefusalListener = (cause: AccessRefusalCause, client: string, 
 /** The user name in the tokens that a datanode issues for itself. It is not checked. */
 const OWN_USER = 'datanode';
 
+/** A client sets up its pipeline directly after it has received the token. */
+const FRESH_TOKEN_MS = 10_000;
+
 const NOT_REGISTERED = new BlockTokenRefusal('unknown_key', 'Datanode not registered. Try again later.');
 
 /**
@@ -136,6 +139,11 @@ export class BlockAccessControl {
   hasEnded(identifier: Uint8Array): boolean {
     const found = this.lookUp(identifier);
     return found instanceof BlockTokenRefusal || this.keys?.isRevoked(found.id, this.settings.revocations) === true;
+  }
+
+  /** True if a valid token was issued within the last seconds. */
+  isFresh(token: TokenProto | undefined): boolean {
+    return token !== undefined && this.keys !== undefined && this.keys.ageMs(token) < FRESH_TOKEN_MS;
   }
 
   /** The token with this identifier, for a login with DIGEST-MD5. */

@@ -42,6 +42,8 @@ export interface OpenForWriteRequest {
   readonly format: ChecksumFormat;
   /** From a client's pipeline: the new generation stamp, and the range for the length of the replica. */
   readonly pipeline?: { readonly newStamp: GenerationStamp; readonly minBytes: number; readonly maxBytes: number };
+  /** The user of a client's block token, whose right to write ends with the lease. */
+  readonly writer?: string | undefined;
 }
 
 /** The open files of a replica that a worker may write. The main thread closes them. See ReplicaWriteTarget. */
@@ -99,6 +101,8 @@ export interface MainThreadConnectionCalls {
 export interface MainThreadPeerCalls {
   /** True for the data port of a datanode of this cluster. */
   isPeer(host: string, port: number): Promise<boolean>;
+  /** See `ClientWriterChecks.isWriter`. */
+  isWriter(block: Block, user: string): Promise<boolean | undefined>;
   /** Reports a damaged replica on another datanode. */
   reportRemoteBad(block: Block, holder: DatanodeInfoProto): void;
   /** Records how long another datanode took to receive a block. */

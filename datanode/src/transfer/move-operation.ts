@@ -8,8 +8,10 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
   Status,
 } from '@rfs/protocol/messages';
+import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import { Op } from '@rfs/protocol/transfer';
 import { BACKGROUND_IO_CLIENT, type Block, formatBlock } from '../store/index.js';
+import { requireCurrentWriter } from './current-writer.js';
 import { connectToPeer } from './handshake.js';
 import {
   blockFromProto,
@@ -43,6 +45,8 @@ export async function transferBlock(
 ): Promise<void> {
   const { main, counters } = service;
   const requested = blockFromProto(request.header.baseHeader.block);
+  const { effectiveUser } = blockTokenGrantOf(request.header.baseHeader.token);
+  if (effectiveUser !== undefined) await requireCurrentWriter(service, connection, requested, effectiveUser);
   const view = await main.call('view', requested);
   if (view === null) throw new Error(`${formatBlock(requested)} not found in datanode.`);
   if (view.generationStamp < requested.generationStamp) {

@@ -22,11 +22,20 @@ import type { MainThreadWriteCalls, OpenForWriteRequest, WriteCompletionOptions 
 import type { MainThreadServices } from './main-thread-services.js';
 import type { WorkerHandle } from './task-dispatcher.js';
 
+/** See `ClientWriterChecks.watch`. */
+export interface ReplicaWriterWatcher {
+  watch(replica: UnfinalizedReplica, user: string): void;
+}
+
 /**
  * Opens and settles the replicas that one worker writes. A replica keeps its owner until that worker has returned it,
  * or has exited. So nothing else touches its files while a write may still be running.
  */
-export function createWriteCallHandlers(pool: () => MainThreadServices, worker: WorkerHandle): MainThreadWriteCalls {
+export function createWriteCallHandlers(
+  pool: () => MainThreadServices,
+  worker: WorkerHandle,
+  writers: ReplicaWriterWatcher,
+): MainThreadWriteCalls {
   const writes = new Map<number, RemoteWrite>();
   let hasExited = false;
   const end = (write: number, completion: WriteCompletionOptions | null): Promise<void> => {
@@ -49,6 +58,7 @@ export function createWriteCallHandlers(pool: () => MainThreadServices, worker: 
         throw error;
       });
       writes.set(write, owner);
+      if (request.writer !== undefined) writers.watch(replica, request.writer);
       if (hasExited) await end(write, null);
       const { data, meta } = files;
       const directory = replica.volume.directories.rbw;

@@ -17,6 +17,7 @@ import type { DatanodeManager } from './datanodes/datanode-manager.js';
 import type { ReaderLocation, Topology } from './datanodes/topology.js';
 import type { FederatedBlockPool } from './federation/federated-block-pool.js';
 import { countBlockIndices, InternalBlockCounts } from './health/internal-block-counts.js';
+import type { ReaderCorruptionReports } from './health/reader-reports.js';
 import { ReplicaCounts } from './health/replica-counts.js';
 import type { BlockChanges } from './map/block-changes.js';
 import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
@@ -25,7 +26,7 @@ import type { ParityScan } from './parity-scan/parity-scan.js';
 import type { PlacementPolicy, PlacementRequest, StoragePolicyLookup } from './placement/index.js';
 import { BalancerBlockListing, type BalancerBlocksRequest } from './queries/block-listing.js';
 import type { BlockLocations, LocationPurpose } from './queries/block-locator.js';
-import { type BlockInspection, inspectBlock } from './queries/inspection.js';
+import { type BlockInspection, inspectBlock, summarizeBlock } from './queries/inspection.js';
 import { ReplicaLocationScan } from './queries/location-scan.js';
 import type { BlockLossEvidence } from './queries/loss-evidence.js';
 import { type MetaSaveBlock, scanForMetaSave } from './queries/metasave-scan.js';
@@ -64,6 +65,7 @@ export class BlockManager {
   readonly datanodeHandler: DatanodeMessageHandler;
   readonly pool: FederatedBlockPool;
   readonly evidence: BlockLossEvidence;
+  readonly readerReports: ReaderCorruptionReports;
   readonly savedMap: BlockMapSerializer;
   readonly parityScan: ParityScan;
   private readonly status: { -readonly [Field in keyof NamenodeStatus]: NamenodeStatus[Field] } = {
@@ -100,6 +102,7 @@ export class BlockManager {
     this.datanodeHandler = parts.datanodeHandler;
     this.pool = parts.pool;
     this.evidence = parts.evidence;
+    this.readerReports = parts.readerReports;
     this.savedMap = parts.savedMap;
     this.parityScan = parts.parityScan;
   }
@@ -253,10 +256,7 @@ export class BlockManager {
     this.datanodes.expel(datanode);
   }
 
-  /**
-   * Records that a client or datanode, at the address `by`, found a corrupt replica. An internal block is identified by
-   * its own id. Unknown replicas are ignored.
-   */
+  /** Marks a replica that `by` found corrupt. An internal block has its own id. Unknown replicas are ignored. */
   reportBadBlock(block: BlockRef, uuid: string, storageId: string, by = ''): void {
     const datanode = this.datanodes.get(uuid);
     const storage = datanode?.storage(storageId);
@@ -360,6 +360,10 @@ export class BlockManager {
     const { map } = this.parts;
     const slot = map.slotOf(owningBlockId(block));
     return slot < 0 ? undefined : map.inodeOf(slot);
+  }
+
+  summaryOf(block: BlockId): ReturnType<typeof summarizeBlock> {
+    return summarizeBlock(this.parts, block);
   }
 
   get blockCount(): number {

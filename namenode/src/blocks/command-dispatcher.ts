@@ -4,6 +4,7 @@ import type { BlockManagerConfig } from './config.js';
 import type { DatanodeCommand } from './datanodes/commands.js';
 import type { Datanode } from './datanodes/datanode.js';
 import type { ReplicaDeleter } from './deletion/replica-deleter.js';
+import type { ReaderCorruptionReports } from './health/reader-reports.js';
 import { type BlockMap, internalBlockIndexOf } from './map/block-map.js';
 import type { BlockRecovery } from './recovery/block-recovery.js';
 import type { BlockRepairTasks } from './repair/repair-tasks.js';
@@ -18,6 +19,7 @@ interface Deps {
   readonly recovery: BlockRecovery;
   readonly deleter: ReplicaDeleter;
   readonly tasks: BlockRepairTasks;
+  readonly readerReports: ReaderCorruptionReports;
 }
 
 /** Turns the queued work of a datanode into the commands of a heartbeat response (DatanodeManager.handleHeartbeat). */
@@ -57,13 +59,14 @@ export class DatanodeCommandDispatcher {
    * length, so only committed blocks are listed.
    */
   verifies(datanode: Datanode): BlockRef[] {
-    const { map, config } = this.deps;
+    const { map, config, readerReports } = this.deps;
     const blocks: BlockRef[] = [];
     for (const id of datanode.verifies.splice(0, config.invalidateLimit)) {
       const slot = map.slotOf(owningBlockId(id));
       if (slot >= 0 && isBlockCommitted(map.stateOf(slot)))
         blocks.push({ id, stamp: map.stampOf(slot), lengthBytes: map.internalLength(slot, internalBlockIndexOf(id)) });
     }
+    readerReports.sent(datanode);
     return blocks;
   }
 }

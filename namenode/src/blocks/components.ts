@@ -16,6 +16,7 @@ import { ImportedBlockTracker } from './federation/imported-block-tracker.js';
 import { ReplicaLocationHints } from './federation/location-hints.js';
 import { ReplicaIncidentHistory } from './health/incident-history.js';
 import { ParityMismatches } from './health/parity-mismatches.js';
+import { ReaderCorruptionReports } from './health/reader-reports.js';
 import { ReplicaDigestComparer } from './health/replica-digest-comparer.js';
 import { SuspectReplicas } from './health/suspect-replicas.js';
 import { BlockMap } from './map/block-map.js';
@@ -237,7 +238,8 @@ export function createBlockManagerComponents(
     hints,
     imports,
   });
-  const dispatcher = new DatanodeCommandDispatcher({ config, map, recovery, deleter, tasks });
+  const readerReports = new ReaderCorruptionReports(map);
+  const dispatcher = new DatanodeCommandDispatcher({ config, map, recovery, deleter, tasks, readerReports });
   return {
     config,
     random,
@@ -272,6 +274,7 @@ export function createBlockManagerComponents(
     safeMode,
     pool,
     updater,
+    readerReports,
     clients: new ClientLocator({ config, random, status, topology, datanodes }),
     locator: new BlockLocator({ config, random, status, topology, map, replicas, recovery }),
     evidence: new BlockLossEvidence({ config, status, stamps, liveness, map, replicas, repairs, messages }),

@@ -115,7 +115,7 @@ export class DatanodeMessageHandler {
     return {
       commands,
       fullReportLeaseId,
-      verify: acceptsCommands && datanode.verifies.length > 0 ? dispatcher.verifies(datanode) : [],
+      verify: acceptsCommands ? dispatcher.verifies(datanode) : [],
       wantsReport: (isLeader && datanode.owesReport) || (acceptsCommands && datanode.owesSecondReport(nowMs)),
       nextHeartbeatMs: tasks.nextHeartbeatMs(datanode) ?? (retries ? leases.scheduleRetry(datanode, nowMs) : undefined),
     };

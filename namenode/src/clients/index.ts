@@ -57,7 +57,7 @@ export { checkRemovalPermission, type SubtreeRemovalDeps } from './subtree-remov
 export { DelegationTokenAuthority, type DelegationTokenRegistry, tokenExpiryOf } from './tokens/authority.js';
 export { TokenSigner } from './tokens/signer.js';
 export { toBlockRef, toLoggedBlock } from './writes/block-command-inputs.js';
-export { markReplicasCorrupt } from './writes/blocks.js';
+export { reportedReplicas } from './writes/blocks.js';
 export { DatanodeAvailabilityWaitQueue } from './writes/datanode-wait-queue.js';
 export { NextBlockIdPredictor } from './writes/next-block-id-predictor.js';
 export { ReplicaReportWaitQueue } from './writes/replica-report-wait-queue.js';

@@ -16,3 +16,4 @@ export { LogCatchUpWaiter } from './log-catch-up-waiter.js';
 export { HDFS_VERSION } from './storage-info.js';
 export { KnownStorageRecorder } from './storage-recorder.js';
 export { ClusterTopology } from './topology/topology.js';
+export { BlockWriterCheck } from './writer-check.js';

@@ -11,7 +11,7 @@ import type {
 } from '@rfs/protocol/messages';
 import type { ReplySink } from '@rfs/protocol/service';
 import type { BlockInspection, BlockManager, BlockRef } from '../blocks/index.js';
-import { markReplicasCorrupt, toBlockRef, toLoggedBlock } from '../clients/index.js';
+import { reportedReplicas, toBlockRef, toLoggedBlock } from '../clients/index.js';
 import { CommandKind } from '../namespace/index.js';
 import { CommandReplySink, type Proposer } from '../runtime/index.js';
 
@@ -34,7 +34,9 @@ export class LeaderOnlyDatanodeCalls {
 
   /** Unlike a standby of HDFS, a follower accepts the report, because the datanode may be down after a failover. */
   reportBadBlocks(blocks: readonly LocatedBlockProto[], sink: ReplySink<DatanodeReportBadBlocksResponseProto>): void {
-    markReplicasCorrupt(this.deps, blocks, 'a datanode');
+    for (const { block, uuid, storageId } of reportedReplicas(blocks))
+      this.deps.blocks.reportBadBlock(block, uuid, storageId, 'a datanode');
+    this.deps.wakeBlocks();
     sink.reply(NOTHING);
   }
 

@@ -177,6 +177,7 @@ export {
   getFileForWriting,
   getFileOfLeaseHolder,
   getPenultimateBlock,
+  isWritingBlock,
   mayAccessFileBlocks,
 } from './reads/files-for-writing.js';
 export { getListing, type Listing, listEntries, resolveDirectoryForListing } from './reads/listing.js';

@@ -107,6 +107,12 @@ export class BlockKeys {
     return { identifier, password: tokenPassword(key, identifier), kind: BLOCK_TOKEN_KIND, service: '' };
   }
 
+  /** The time since a token was issued, in ms; infinite if it is malformed. It does not verify the token. */
+  ageMs({ identifier }: TokenProto): number {
+    const expiryMs = decodeBlockTokenIdentifier(identifier)?.expiryMs ?? Number.NEGATIVE_INFINITY;
+    return this.clock.nowMs() + this.latest.tokenLifeTime - expiryMs;
+  }
+
   /** Undefined when the token is authentic, has neither expired nor been revoked, and allows the access. */
   check(
     token: TokenProto | undefined,
@@ -179,14 +185,21 @@ export class BlockKeys {
   }
 }
 
-/**
- * The user who requested a token, and the length up to which it lets its block be written, in bytes. The user is
- * undefined without a grant. It does not verify the token.
- */
-export function blockTokenGrantOf(token: TokenProto | undefined): { user: string | undefined; maxBytes: number } {
+/** What a token says about its user's request. Without a grant, it has no users and no limit. */
+interface GrantedUse {
+  /** The user who requested the token: the proxy user, if there is one. */
+  readonly user: string | undefined;
+  /** The user for whom it was requested. */
+  readonly effectiveUser: string | undefined;
+  /** The length up to which the block may be written. */
+  readonly maxBytes: number;
+}
+
+/** Reads the grant of a token. It does not verify the token. */
+export function blockTokenGrantOf(token: TokenProto | undefined): GrantedUse {
   const id = token?.identifier.length ? decodeBlockTokenIdentifier(token.identifier) : undefined;
-  if (id?.grant === undefined) return { user: undefined, maxBytes: Number.POSITIVE_INFINITY };
-  return { user: id.grant.realUser ?? id.user, maxBytes: id.grant.maxBytes };
+  if (id?.grant === undefined) return { user: undefined, effectiveUser: undefined, maxBytes: Number.POSITIVE_INFINITY };
+  return { user: id.grant.realUser ?? id.user, effectiveUser: id.user, maxBytes: id.grant.maxBytes };
 }
 
 function modesOf({ operations }: BlockGrant): AccessModeProto[] {

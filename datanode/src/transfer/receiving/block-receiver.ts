@@ -54,6 +54,8 @@ interface ReceiverOptions {
   /** The user of the sender's token, and the length that it allows. The tokens of daemons have neither. */
   readonly user?: string | undefined;
   readonly maxBytes?: number;
+  /** Called when the last packet has arrived. The replica is finalized only if the result resolves. */
+  readonly checkWriter?: (() => Promise<void>) | undefined;
   /** True when the data comes from a client, and goes to no other datanode. */
   readonly isOnlyReplica: boolean;
   /** Applies only to a client's pipeline, because the store syncs every copy. */
@@ -87,6 +89,8 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
   private downstream: DownstreamDatanode | null = null;
   /** The bytes that arrived while the receiver was throttled. */
   private uncountedBytes = 0;
+  /** The result of `checkWriter`, while it is pending. It does not reject. */
+  private writerCheck: Promise<unknown> | undefined;
   /** Set when the replica is being closed, after success or failure. */
   private closing: Promise<void> | null = null;
   private resolve!: () => void;
@@ -209,6 +213,7 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
 
   finalizeLast(): void {
     if (this.closing !== null) return;
+    if (this.writerCheck !== undefined) return void this.writerCheck.then(() => this.finalizeLast());
     this.closing = this.finalize();
     this.closing.then(
       () => this.responder.lastIsFinalized(),
@@ -293,6 +298,12 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
     if (packet.last && !this.hasEnded) {
       this.enter('draining');
       this.options.source.expectNothing();
+      this.writerCheck = this.options.checkWriter?.().then(
+        () => {
+          this.writerCheck = undefined;
+        },
+        (error: Error) => this.fail(error),
+      );
     }
     const closesSynced = packet.last && (this.options.syncOnClose || writer.hasSyncedBytes);
     const syncNumber = packet.sync || closesSynced ? writer.sync(packet.last) : 0;

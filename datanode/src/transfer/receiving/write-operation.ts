@@ -7,6 +7,7 @@ import {
 } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import { type Block, formatBlock } from '../../store/index.js';
+import { requireCurrentWriter } from '../current-writer.js';
 import { fairShareClientIdOf } from '../fair-share.js';
 import type { OpenForWriteRequest } from '../main-thread-calls.js';
 import {
@@ -41,12 +42,24 @@ export async function writeBlock(
   if (format === null) throw new Error(`unknown checksum type ${request.requestedChecksum.type}`);
   if (transfer && request.targets.length > 0) throw new Error(`stage ${stage} does not support multiple targets`);
   const requested = blockFromProto(request.header.baseHeader.block);
-  const { user, maxBytes } = blockTokenGrantOf(request.header.baseHeader.token);
+  const { token } = request.header.baseHeader;
+  const { user, effectiveUser: writer, maxBytes } = blockTokenGrantOf(token);
   const block =
     requested.lengthBytes > 0 ? requested : { ...requested, lengthBytes: Math.min(ESTIMATED_BLOCK_BYTES, maxBytes) };
   if (block.poolId !== service.poolId) throw new Error(`unknown block pool ${block.poolId}`);
   checkBlockIdAndStamps(block, stampOf(request));
   const acks = fromClient && !transfer;
+  const refuse = (error: Error): never => {
+    // Apache's datanode only closes the connection, so its client cannot name the cause.
+    if (acks)
+      source.sendMessage(BlockOpResponseProto, { status: Status.ERROR, firstBadLink: '', message: error.message });
+    throw error;
+  };
+  const stamped = { ...block, generationStamp: stampOf(request) || block.generationStamp };
+  const checkWriter = writer === undefined ? undefined : () => requireCurrentWriter(service, source, stamped, writer);
+  // PERF: a new replica does not count before it is finalized, so an ordinary pipeline is checked only then.
+  const isOrdinary = stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0;
+  if (checkWriter !== undefined && !(isOrdinary && service.access.isFresh(token))) await checkWriter().catch(refuse);
 
   if (fromClient && stage === Stage.PIPELINE_CLOSE_RECOVERY) {
     await service.main.call('recoverClose', block, stampOf(request), request.minBytesRcvd);
@@ -63,6 +76,7 @@ export async function writeBlock(
       acks,
       user,
       maxBytes,
+      checkWriter,
       isOnlyReplica: acks && request.targets.length === 0 && request.pipelineSize <= 1,
       plan: {
         ending: stage === Stage.TRANSFER_RBW ? 'rbw' : 'finalize',
@@ -82,13 +96,8 @@ export async function writeBlock(
     const storageType = storageTypeFromProto(request.storageType);
     const dropsBehind = request.cachingStrategy?.dropBehind ?? service.settings.dropsBehindWrites;
     await service.writes
-      .open({ kind: openingOf(request, block), block, storageType, format, pipeline }, receiver, dropsBehind)
-      .catch((error: Error) => {
-        // Apache's datanode only closes the connection, so its client cannot name the cause.
-        if (acks)
-          source.sendMessage(BlockOpResponseProto, { status: Status.ERROR, firstBadLink: '', message: error.message });
-        throw error;
-      });
+      .open({ kind: openingOf(request, block), block, storageType, format, pipeline, writer }, receiver, dropsBehind)
+      .catch(refuse);
     const { downstream, failed } = await connectDownstream(service, source, request, acks);
     if (failed) {
       await receiver.stop();

@@ -158,7 +158,7 @@ export class Datanode {
   /** The encoded form of this datanode, cached here by the code that sends it to clients. */
   encoded: object | null = null;
   readonly invalidates = new InvalidateBlocks();
-  /** The blocks whose replicas on this datanode must be verified, because they differ from other replicas. */
+  /** The blocks whose replicas on this datanode must be verified. */
   readonly verifies: BlockId[] = [];
   private readonly scheduledNow = new Int32Array(TYPE_COUNT);
   private readonly scheduledBefore = new Int32Array(TYPE_COUNT);

@@ -103,6 +103,17 @@ export function inspectBlock(deps: Deps, block: BlockId): BlockInspection | unde
   };
 }
 
+/**
+ * The file and the version of a block. `UNDECIDED` means that the map is being loaded, or that the block is moving between
+ * nameservices.
+ */
+export function summarizeBlock({ map, status }: Pick<Deps, 'map' | 'status'>, block: BlockId) {
+  const slot = map.slotOf(block);
+  if (slot < 0) return status.rebuilding ? 'UNDECIDED' : 'ABSENT';
+  if (map.isPassive(slot, status)) return 'UNDECIDED';
+  return { owner: map.inodeOf(slot), stamp: map.stampOf(slot), state: map.stateOf(slot) };
+}
+
 function reasonOf(corrupt: boolean, odd: boolean, otherStamp: boolean): InspectedReplica['reason'] {
   if (!corrupt) return 'NONE';
   if (!odd) return 'CORRUPTION_REPORTED';

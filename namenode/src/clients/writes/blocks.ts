@@ -51,6 +51,9 @@ export interface BlockWriteDeps extends MutatingCallDeps, PlacementDeps {
 /** A new stamp is for a recovery, for an append, or for a first pipeline that is set up again. */
 const WITH_NEW_STAMP: readonly BlockOperation[] = ['create', 'append', 'recover'];
 
+/** The audit line of a report of corruption names at most this many blocks. A client reports one at a time. */
+const MAX_AUDITED_BLOCKS = 16;
+
 /** What is needed for the locations of blocks that are being written. */
 function writing(deps: BlockWriteDeps, tokens: BlockTokenSource) {
   return {
@@ -84,19 +87,11 @@ function ownerOf(deps: BlockWriteDeps, { id }: BlockRef): number | Failure {
   return owner ?? deps.checkStartup(what) ?? 0;
 }
 
-/** Marks replicas whose data was found to be wrong. `by` tells operators who found it. */
-export function markReplicasCorrupt(
-  deps: Pick<BlockWriteDeps, 'blocks' | 'wakeBlocks'>,
-  located: readonly LocatedBlockProto[],
-  by: string,
-): void {
-  for (const { b, locs, storageIDs } of located) {
-    const block = toBlockRef(b);
-    for (const [i, { id }] of locs.entries()) {
-      deps.blocks.reportBadBlock(block, id.datanodeUuid, storageIDs[i] ?? '', by);
-    }
-  }
-  deps.wakeBlocks();
+/** The replicas that a call of reportBadBlocks names. */
+export function reportedReplicas(located: readonly LocatedBlockProto[]) {
+  return located.flatMap(({ b, locs, storageIDs }) =>
+    locs.map(({ id }, i) => ({ block: toBlockRef(b), uuid: id.datanodeUuid, storageId: storageIDs[i] ?? '' })),
+  );
 }
 
 /** Waits for the reports of a file's last blocks. Then `propose` gets the command that completes the file. */
@@ -338,7 +333,14 @@ export const blockWriteCalls = {
   reportBadBlocks: {
     route: 'CHANGE',
     target: 'ALL',
-    audit: 'NONE',
+    // HDFS does not audit this call.
+    audit: {
+      command: 'reportBadBlocks',
+      source: ({ blocks }) => {
+        const names = blocks.slice(0, MAX_AUDITED_BLOCKS).map(({ b }) => `blk_${idToText(b.blockId)}`);
+        return names.join(',') + (blocks.length > names.length ? ',...' : '');
+      },
+    },
     handler: (deps, request, { clientAddress }, caller, sink) => {
       // HDFS trusts every caller of this method, so any user can make any file unreadable there.
       const foreign = request.blocks.find(({ b }) => {
@@ -354,7 +356,13 @@ export const blockWriteCalls = {
         );
         return;
       }
-      markReplicasCorrupt(deps, request.blocks, `a reader at ${clientAddress}`);
+      for (const { block, uuid, storageId } of reportedReplicas(request.blocks)) {
+        const datanode = deps.blocks.datanodes.get(uuid);
+        // Apache's datanodes cannot be asked to verify a replica.
+        if (datanode?.isRfs) deps.blocks.readerReports.add(datanode, block, caller.user);
+        else deps.blocks.reportBadBlock(block, uuid, storageId, `a reader at ${clientAddress}`);
+      }
+      deps.wakeBlocks();
       sink.reply({});
     },
   },

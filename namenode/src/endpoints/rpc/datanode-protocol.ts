@@ -3,7 +3,12 @@ import { freeArrayBuffer } from '@rfs/base/system';
 import type { BlockReportRequestProto, DatanodeRegistrationProto } from '@rfs/protocol/messages';
 import { type ProtocolTable, protocols, type RpcCall, type RpcHandlers, withAuthorization } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
-import type { ClusterTopology, DatanodeService, LeaderOnlyDatanodeCalls } from '../../datanodes/index.js';
+import type {
+  BlockWriterCheck,
+  ClusterTopology,
+  DatanodeService,
+  LeaderOnlyDatanodeCalls,
+} from '../../datanodes/index.js';
 
 const NOTHING = {};
 /** A request of at least this size has a buffer of its own, which can be freed. */
@@ -17,6 +22,7 @@ export function addDatanodeProtocol(
   table: ProtocolTable,
   service: DatanodeService,
   changes: LeaderOnlyDatanodeCalls,
+  writers: BlockWriterCheck,
   racks: ClusterTopology,
   gate: ServicePolicy,
 ): void {
@@ -62,6 +68,7 @@ export function addDatanodeProtocol(
     errorReport: (call) => call.reply(NOTHING),
     reportBadBlocks: (call, request) => changes.reportBadBlocks(request.blocks, call),
     commitBlockSynchronization: (call, request) => changes.commitBlockSynchronization(request, call),
+    rfsCheckWriter: (call, request) => writers.serve(request, call),
     rfsListDatanodes: (call) => call.reply({ datanodes: service.registeredDatanodes() }),
   };
   table.add(protocols.datanode, withAuthorization(gate, handlers));

@@ -11,7 +11,7 @@ import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkTraverse, mayAccess } from '../permissions/permissions.js';
 import { resolveFile } from '../permissions/resolve.js';
-import type { BlockRow } from '../rows/records.js';
+import { type BlockRow, StoredBlockState } from '../rows/records.js';
 import { blockFromEnd } from '../tree/last-blocks.js';
 import { resolvedPathOf } from '../tree/resolved-path.js';
 import type { InodeTree } from '../tree/tree.js';
@@ -80,6 +80,17 @@ export function mayAccessFileBlocks(tree: InodeTree, caller: Caller, fileId: num
   if (file.underConstruction && mayUseLease(tree, caller, file)) return true;
   const isReachable = checkTraverse(tree, caller.unaudited(), resolvedPathOf(file)) === undefined;
   return isReachable && mayAccess(tree, caller, file, Access.READ);
+}
+
+/** True if the block is the one that the user is writing in this file. An open file from Apache HDFS has no known user. */
+export function isWritingBlock(tree: InodeTree, user: string, fileId: number, blockId: number): boolean {
+  const file = tree.byIdOrRetained(fileId);
+  if (file?.kind !== InodeKind.FILE || !file.underConstruction) return false;
+  const last = blockFromEnd(tree, file, 1);
+  const writer = openFileRow(tree, fileId)?.user;
+  return (
+    last?.id === blockId && last.state === StoredBlockState.UNDER_CONSTRUCTION && (writer === user || writer === '')
+  );
 }
 
 function forWriting(tree: InodeTree, file: File): FileForWriting {

@@ -56,12 +56,12 @@ export async function openRpcServer(
   const { clock, log, tracer } = env;
   const { machine, blocks, replicator, nodeMetrics, metrics } = core;
   const { callers, impersonation, racks, acls, failedLogins, refresh } = running;
-  const { calls, datanodes, blockChanges } = running.services;
+  const { calls, datanodes, blockChanges, writerCheck } = running.services;
   const { scheduler, scans } = running.services.runtime;
   const { router, hedgedCalls, callQueue } = running.services.routing;
   const table = new ProtocolTable();
   addClientProtocol(table, calls.rpc);
-  addDatanodeProtocol(table, datanodes, blockChanges, racks, running.datanodePolicy);
+  addDatanodeProtocol(table, datanodes, blockChanges, writerCheck, racks, running.datanodePolicy);
   addHaProtocol(table, core.takeover, callers.superusers);
   addRaftGroupProtocol(table, core, callers.superusers, () => datanodes.byRelease());
   addOperatorToolProtocols(table, {

@@ -48,6 +48,7 @@ import type { Defer, RaftGroup } from '../../consensus/replicator/index.js';
 import {
   BlockManagerTicker,
   type BlockMapLoaderPacing,
+  BlockWriterCheck,
   DatanodeService,
   type HostManager,
   KnownStorageRecorder,
@@ -243,6 +244,7 @@ export function createClientLayer(
 export interface DatanodeLayer {
   readonly service: DatanodeService;
   readonly blockChanges: LeaderOnlyDatanodeCalls;
+  readonly writerCheck: BlockWriterCheck;
   readonly storageRecorder: KnownStorageRecorder;
 }
 
@@ -260,6 +262,7 @@ export function createDatanodeLayer(
       leadershipOf(deps),
     ),
     blockChanges: new LeaderOnlyDatanodeCalls({ blocks, proposer, logger, wakeBlocks }),
+    writerCheck: new BlockWriterCheck({ machine, blocks, group: deps.group }),
   };
 }
 

@@ -9,6 +9,7 @@ import {
   BLOCK_MAP_LOADER_STEP_ROWS,
   BlockMapLoader,
   type BlockMapLoaderPacing,
+  type BlockWriterCheck,
   type DatanodeService,
   type LeaderOnlyDatanodeCalls,
   LogCatchUpWaiter,
@@ -52,6 +53,7 @@ export class Services {
   readonly clients: ClientLayer;
   readonly datanodes: DatanodeService;
   readonly blockChanges: LeaderOnlyDatanodeCalls;
+  readonly writerCheck: BlockWriterCheck;
   readonly adminStates: RequestedDatanodeAdminStates;
   readonly active: ActiveLayer;
   readonly activity: ActivityRecorder;
@@ -124,6 +126,7 @@ export class Services {
     this.clients = clients;
     this.datanodes = datanodes.service;
     this.blockChanges = datanodes.blockChanges;
+    this.writerCheck = datanodes.writerCheck;
     this.active = active;
     this.activity = admin.activity;
     this.routing = routing;

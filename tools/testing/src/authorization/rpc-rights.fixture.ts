@@ -194,6 +194,7 @@ const datanode: Rights<typeof protocols.datanode.methods> = {
     newTargetStorages: [],
   },
   rfsListDatanodes: {},
+  rfsCheckWriter: { block, user: '' },
 };
 
 /** In HDFS, only `versionRequest` is open to everybody. But only users that may make the other calls need it. */

@@ -54,7 +54,7 @@ public class Fsck {
     flip(block("/f/bad", 0), 1);
     remove(block("/f/gone", 0));
     flip(block("/f/partly", 0), 1);
-    for (int tries = 0; dfs.getClient().getMissingBlocksCount() < 2; tries++) {
+    for (int tries = 0; dfs.getClient().getMissingBlocksCount() < 2 || block("/f/partly", 0).getLocations().length > 2; tries++) {
       if (tries == 1000) throw new Exception("the damage is not seen");
       read("/f/gone");
       Thread.sleep(100);

@@ -290,12 +290,17 @@ export class Nemesis {
     this.healLater();
   }
 
-  /** A reader with a bad memory reports a good replica as damaged. */
+  /** A reader or another datanode with a bad memory reports a good replica as damaged. */
   private blame(node: SimDatanode | undefined): void {
     const server = this.world.leader()?.running?.server;
     if (node === undefined || server === undefined || node.replicas.size === 0) return;
     const [id, { stamp, text }] = [...node.replicas][this.random.below(node.replicas.size)]!;
     const block = { id: id as BlockId, stamp: stamp as GenerationStamp, lengthBytes: text.length };
+    const datanode = server.blocks.datanodes.get(node.id.datanodeUuid);
+    if (datanode?.isRfs && stamp % 2 === 0) {
+      server.blocks.readerReports.add(datanode, block, 'reader');
+      return;
+    }
     this.world.groupChecker.excuse(id);
     server.blocks.reportBadBlock(block, node.id.datanodeUuid, '');
   }

@@ -1,0 +1,103 @@
+import { type Clock, PeriodicTask } from '@rfs/base/env';
+import { isFailure } from '@rfs/base/failure';
+import { RfsWriterStatusProto as WriterStatus } from '@rfs/protocol/messages';
+import { callAsync, protocols, type RpcCaller } from '@rfs/protocol/rpc';
+import { type Block, deleteReplica, type ReplicaStore, type UnfinalizedReplica } from '../store/index.js';
+import { blockToProto } from '../transfer/index.js';
+
+/** How often the writers of unfinalized replicas that have grown are checked. */
+const RECHECK_INTERVAL_MS = 30_000;
+
+export interface ClientWriterChecksOptions {
+  readonly clock: Clock;
+  readonly store: () => ReplicaStore;
+  /** The namenodes of each nameservice, in the order in which they are asked about this block. */
+  readonly namenodes: (block: Block) => readonly (readonly RpcCaller[])[];
+}
+
+/**
+ * Asks the namenodes whether a user is still writing a block, because a block token stays valid after the file is closed
+ * (docs/explanation/decisions/datanodes/former-writers.md).
+ */
+export class ClientWriterChecks {
+  private readonly options: ClientWriterChecksOptions;
+  /** The replicas that clients have opened, with the length that each had while its user was known to be the writer. */
+  private readonly watched = new Map<UnfinalizedReplica, { readonly user: string; confirmedBytes: number }>();
+  private readonly rechecks: PeriodicTask;
+
+  constructor(options: ClientWriterChecksOptions) {
+    this.options = options;
+    this.rechecks = new PeriodicTask(options.clock, RECHECK_INTERVAL_MS, ({ signal }) => this.recheck(signal));
+  }
+
+  /** True if the user is writing the block, with this generation stamp or an older one. Undefined if no namenode says. */
+  async isWriter(block: Block, user: string): Promise<boolean | undefined> {
+    const replica = this.options.store().openReplica(block.blockId);
+    const status = await this.statusOf(block, user);
+    if (status === WriterStatus.COMPLETED && replica !== undefined && this.watched.has(replica))
+      void this.deleteLate(replica, block);
+    return status === undefined ? undefined : status === WriterStatus.WRITING;
+  }
+
+  /** Checks the writer of a replica from time to time, in case the replica is never finalized. */
+  watch(replica: UnfinalizedReplica, user: string): void {
+    this.watched.set(replica, { user, confirmedBytes: -1 });
+    this.rechecks.start();
+  }
+
+  stop(): void {
+    this.rechecks.stop();
+    this.watched.clear();
+  }
+
+  private async recheck(signal: AbortSignal): Promise<void> {
+    const store = this.options.store();
+    for (const [replica, watch] of [...this.watched]) {
+      if (signal.aborted) return;
+      const { blockId, generationStamp, receivedBytes: lengthBytes } = replica;
+      const isConfirmed = lengthBytes === watch.confirmedBytes;
+      if (!store.has(replica) || replica.state !== 'RBW' || (isConfirmed && replica.owner === null)) {
+        this.watched.delete(replica);
+      } else if (!isConfirmed) {
+        const block = { poolId: store.poolId, blockId, generationStamp, lengthBytes };
+        if (await this.isWriter(block, watch.user)) watch.confirmedBytes = lengthBytes;
+      }
+    }
+  }
+
+  /**
+   * Deletes a replica that was still being written when its block was complete. A client completes a block only after its
+   * pipeline has finalized it. After a restart, the replica would pass for one whose finalization a power loss has undone.
+   */
+  private async deleteLate(replica: UnfinalizedReplica, { blockId, generationStamp }: Block): Promise<void> {
+    const store = this.options.store();
+    const isLate = () => store.has(replica) && replica.state === 'RBW' && replica.generationStamp === generationStamp;
+    if (!isLate()) return;
+    await store
+      .withoutWriter(blockId, async () => {
+        if (isLate()) await deleteReplica(store, store.view(blockId)!, false);
+      })
+      .catch((error: Error) => store.diskError(replica.volume, error));
+  }
+
+  private async statusOf(block: Block, user: string): Promise<WriterStatus | undefined> {
+    let isKnownAbsent = true;
+    for (const namenodes of this.options.namenodes(block)) {
+      const status = await firstResponse(namenodes, block, user);
+      if (status === undefined) isKnownAbsent = false;
+      else if (status !== WriterStatus.UNKNOWN_BLOCK) return status;
+    }
+    return isKnownAbsent ? WriterStatus.UNKNOWN_BLOCK : undefined;
+  }
+}
+
+async function firstResponse(namenodes: readonly RpcCaller[], block: Block, user: string) {
+  for (const caller of namenodes) {
+    const response = await callAsync(caller, protocols.datanode, 'rfsCheckWriter', {
+      block: blockToProto(block),
+      user,
+    });
+    if (!isFailure(response)) return response.status;
+  }
+  return undefined;
+}

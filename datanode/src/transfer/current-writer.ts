@@ -1,0 +1,33 @@
+import { pause } from '@rfs/base/env';
+import { backoffDelayMs } from '@rfs/base/failure';
+import { refusalError } from '@rfs/protocol/exceptions';
+import { type Block, formatBlock } from '../store/index.js';
+import type { DataTransferDeps } from './service.js';
+import type { DataConnection } from './wire/connection.js';
+
+const RETRY_BACKOFF = { firstMs: 50, maxMs: 1000 };
+
+/**
+ * Throws unless a namenode confirms that the user is writing the block. While none responds, it waits for as long as the
+ * client does.
+ * @param block with the generation stamp that the replica gets
+ */
+export async function requireCurrentWriter(
+  { main, clock }: DataTransferDeps,
+  client: DataConnection,
+  block: Block,
+  user: string,
+): Promise<void> {
+  for (let failures = 1; ; failures++) {
+    const isWriter = await main.call('isWriter', block, user);
+    if (isWriter === true) return;
+    if (isWriter === false)
+      throw refusalError(
+        'IOException',
+        `${user} is no longer writing ${formatBlock(block)}: its file was closed, recovered or deleted`,
+      );
+    await pause(clock, backoffDelayMs(RETRY_BACKOFF, failures));
+    if (client.isLost)
+      throw refusalError('IOException', `No namenode has confirmed that ${user} is writing ${formatBlock(block)}`);
+  }
+}
