@@ -1,13 +1,16 @@
 # One image for every role: docker run rfs namenode, docker run rfs datanode, docker run rfs up. compose.yaml runs a cluster.
 # The context is a clone, or the archive that `npm run release` makes.
-FROM node:26-slim AS package
+# docs/guides/development/releasing.md says how to update the digest.
+ARG BASE=node:26-slim@sha256:43c3341b3aab024423215fa7ef89bd3e657f8d303c543298d3cd864aa9a4b405
+
+FROM $BASE AS package
 WORKDIR /source
 COPY . .
 # The context of a release has the packed program already.
 RUN [ -d dist ] || { npm ci --ignore-scripts --no-audit --no-fund && npm run package; }
 RUN mkdir /rfs && tar -xzf dist/rfs-hdfs-*.tgz -C /rfs --strip-components 1
 
-FROM node:26-slim AS build
+FROM $BASE AS build
 # To compile lmdb with optimization and the native addon, if the package has no prebuilt ones.
 RUN apt-get update && apt-get install -y --no-install-recommends g++ make python3
 WORKDIR /rfs
@@ -18,7 +21,7 @@ RUN npm install --ignore-scripts --no-audit --no-fund && npm exec -c 'sh /optimi
 COPY --from=package /rfs .
 RUN npm run --if-present postinstall && node -e 'require(`./common/base/native/rfs-linux-${process.arch}.node`)'
 
-FROM node:26-slim
+FROM $BASE
 # For Kerberos.
 RUN apt-get update && apt-get install -y --no-install-recommends libgssapi-krb5-2 && rm -r /var/lib/apt/lists
 COPY --from=build /rfs /rfs

@@ -30,7 +30,7 @@ const CHECKSUM_BYTES = 4;
 const [major, minor] = process.versions.node.split('.').map(Number);
 // npm only warns about `engines`. Node.js 21, 22.0 and 22.1 are newer than 20.19, but lack crc32.
 if (major < 20 || (major === 20 && minor < 19) || crc32 === undefined) {
-  process.stderr.write(`rfs does not run on Node.js ${process.versions.node}. Install the newest 20, 22, 24 or 26.\n`);
+  process.stderr.write(`rfs does not run on Node.js ${process.versions.node}. Install the newest 24 or 26.\n`);
   process.exit(1);
 }
 

@@ -6,7 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 parts=(common/base/src/disk common/protocol/src/rpc namenode/src/store /http/ datanode/src/transfer
   webhdfs-api/src/datanode command/meta features/remote-store)
 if [ "${1:-}" = all ]; then parts=(""); shift; fi
-[ $# -gt 0 ] || set -- 22 "$(sed -n 's/^FROM node:\([0-9]*\).*/\1/p' "$project/docker/Dockerfile" | head -n 1)"
+[ $# -gt 0 ] || set -- 22 "$(sed -n 's/^ARG BASE=node:\([0-9]*\).*/\1/p' "$project/docker/Dockerfile")"
 path=$PATH
 for version in "$@"; do
   node=$(PATH=$path node_binary "$version")

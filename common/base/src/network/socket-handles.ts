@@ -134,7 +134,7 @@ export async function selfTestSocketHandles(): Promise<Error | undefined> {
     if (signal.aborted) return signal.reason as Error;
     throw new StartRefused(
       `Node.js ${process.versions.node} has changed socket internals that rfs needs: ${(error as Error).message}. ` +
-        'Use a version of Node.js that docs/guides/development/testing.md lists, or a newer release of rfs',
+        'Use Node.js 24 or 26, or a newer release of rfs',
     );
   } finally {
     clearTimeout(timer);

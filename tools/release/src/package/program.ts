@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { captureCommandHelp } from '@rfs/cli/contract';
 import { COMMANDS, FEATURES, summaryWithStability } from '@rfs/main/program';
 import { REPOSITORY_ROOT, readManifest, readText, runAndCaptureStdout } from '../project.js';
-import { lockEntryOf } from '../third-party/index.js';
+import { lockedDependencies } from '../third-party/index.js';
 import { ADDON_DIRECTORY } from './addons.js';
 import { copiedLmdbFiles, LMDB_SOURCE, lmdbDependencies } from './lmdb.js';
 import { type ManualPageContent, manualPageName, renderManualPage } from './manual-page.js';
@@ -66,8 +66,7 @@ export async function programPackageContents(addons?: Readonly<Record<string, Ui
       bin: { rfs: PROGRAM },
       man: Object.keys(manual),
       scripts: addons === undefined ? { compile, postinstall: compile } : { compile },
-      dependencies: testedVersions(external, { optional: false }),
-      optionalDependencies: testedVersions(external, { optional: true }),
+      ...lockedDependencies(readPackageLock(), external),
     },
     copied: {
       ...Object.fromEntries(
@@ -80,17 +79,6 @@ export async function programPackageContents(addons?: Readonly<Record<string, Ui
     bundles: ['tools/rfs', ...PAGES],
     vendored: addons ? [LMDB_SOURCE] : [],
   };
-}
-
-/** The optional or the required ones of these packages, at exactly the versions that were tested. */
-function testedVersions(names: readonly string[], { optional }: { optional: boolean }): Record<string, string> {
-  const lock = readPackageLock();
-  return Object.fromEntries(
-    names.toSorted().flatMap((name) => {
-      const entry = lockEntryOf(lock, `node_modules/${name}`);
-      return (entry.optional ?? false) === optional ? [[name, entry.version]] : [];
-    }),
-  );
 }
 
 /** The manual pages are the help texts of the commands. */

@@ -45,10 +45,11 @@ node_image() {
     "docker.io/library/$1"
 }
 
-base=$(sed -n 's/^FROM \(node:[^ ]*\)$/\1/p' "$project/docker/Dockerfile")
+# The image that is made here cannot have the digest of the official one.
+base=$(sed -n 's/^ARG BASE=\(.*\)@.*/\1/p' "$project/docker/Dockerfile")
 podman image exists "$base" || node_image "$base" > /dev/null
 if [ -z "${SKIP_BUILD:-}" ]; then
-  podman build --network host -t rfs -f "$project/docker/Dockerfile" "$project" > "$work/build.log" 2>&1 ||
+  podman build --network host --build-arg "BASE=$base" -t rfs -f "$project/docker/Dockerfile" "$project" > "$work/build.log" 2>&1 ||
     { tail -n 40 "$work/build.log" >&2; wrong "the image"; }
 fi
 ok "the image has $(podman image inspect rfs --format '{{.Size}}' | numfmt --to=si) bytes, $(podman image inspect "$base" --format '{{.Size}}' | numfmt --to=si) of them in its base"

@@ -13,10 +13,14 @@ printf '#!/usr/bin/env bash\nexec %s rfs "$@"\n' "${as_user[*]@Q}" > "$rfs"
 chmod +x "$rfs"
 
 install_packages() {
-  local said page program=node_modules/rfs-hdfs
+  local said name page program=node_modules/rfs-hdfs
   # Without --legacy-peer-deps, npm could ask the registry about rfs-hdfs, which the client names as a peer.
   said=$("${as_user[@]}" npm install --prefix . --legacy-peer-deps "$work"/dist/*.tgz 2>&1) || wrong "npm install: $said"
   ok "$node: both packages are installed without a compiler"
+  for name in $(node -p "Object.keys(require('./node_modules/.package-lock.json').packages).join(' ')" | tr ' ' '\n' | grep -v rfs-hdfs); do
+    [ "$(grep -m 1 '"version"' "$name/package.json")" = "$(grep -m 1 '"version"' "$project/$name/package.json")" ] ||
+      wrong "$name is not the version that was tested"
+  done
   same "$(grep -cE '^(fastify|lucide-preact) [0-9.]+ \(' $program/THIRD-PARTY-NOTICES.txt)" 2 "$node: the notices cover the daemons and the console"
   # shellcheck disable=SC2013 # these paths have no spaces
   for page in $(grep -ohE 'docs/[a-z/-]+\.md' $program/README.md node_modules/rfs-hdfs-client/README.md $program/tools/rfs/dist/bundle/rfs.cjs); do
