@@ -3,7 +3,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { isStriped, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
-import { AddBlockFlagProto as AddBlockFlag, type DatanodeInfoProto } from '@rfs/protocol/messages';
+import { AddBlockFlagProto as AddBlockFlag, type DatanodeInfoProto, storageTypeName } from '@rfs/protocol/messages';
 import type { BlockManager, Datanode, DatanodeStorageInfo, PlacementRequest } from '../../blocks/index.js';
 import { type FileForWriting, type StateMachine, storagePolicyById } from '../../namespace/index.js';
 import type { ClientCallConfig } from '../config.js';
@@ -59,7 +59,6 @@ export function chooseTargetsForNewBlock(
   const least = isStriped(redundancy) ? redundancy.dataUnits : deps.machine.limits.minReplication;
   if (targets.length >= least) return targets;
   const live = blocks.datanodes.liveCount;
-  const full = fullDatanodes(blocks, request);
   const excludedText = excluded.length === 0 ? 'no' : String(excluded.length);
   const nodes = isStriped(redundancy) ? `required nodes for ${redundancy.name}` : 'minReplication nodes';
   return failure(
@@ -68,22 +67,34 @@ export function chooseTargetsForNewBlock(
       `There are ${live} datanode(s) running and ${excludedText} node(s) are excluded in this operation.` +
       // HDFS's message ends here, without giving the cause.
       (excluded.length === 0 ? '' : ' The client excludes those that it could not write to.') +
-      (full === 0 ? '' : ` ${full} datanode(s) have no space for one more block.`) +
+      explainStorages(blocks, request) +
       (isStriped(redundancy) && live < least
         ? ' Add datanodes, or set a policy with fewer internal blocks (rfs ec).'
         : ''),
   );
 }
 
-/** The number of datanodes in service that are not excluded, and have no space on a storage type of the policy. */
-function fullDatanodes({ topology }: BlockManager, { policy, blockSizeBytes, excluded }: PlacementRequest): number {
-  // The placement has failed, so these are few.
-  const withSpace = [...policy.types, ...policy.creationFallbacks].flatMap((type) =>
-    topology
-      .writable(type, blockSizeBytes)
-      .all.filter(({ storages }) => storages.some((storage) => storage.accepts(type, blockSizeBytes))),
+/** Sentences about the datanodes in service that are not excluded, and have no storage of the policy's types with space. */
+function explainStorages({ topology }: BlockManager, { policy, blockSizeBytes, excluded }: PlacementRequest): string {
+  const types = [...new Set([...policy.types, ...policy.creationFallbacks])];
+  const skipped = new Set(excluded);
+  let unsuitable = 0;
+  let full = 0;
+  for (const datanode of topology.datanodes) {
+    if (!datanode.inService || skipped.has(datanode)) continue;
+    const has = (bytes: number): boolean =>
+      datanode.storages.some((storage) => types.includes(storage.type) && storage.accepts(storage.type, bytes));
+    if (!has(0)) unsuitable++;
+    else if (!has(blockSizeBytes)) full++;
+  }
+  const names = types.map(storageTypeName).join(' or ');
+  return (
+    (unsuitable === 0
+      ? ''
+      : ` ${unsuitable} datanode(s) have no working storage of type ${names}, which the storage policy ${policy.name} needs.` +
+        ' Add such a storage, or set another policy (rfs storagepolicies).') +
+    (full === 0 ? '' : ` ${full} datanode(s) have no space for one more block.`)
   );
-  return topology.inServiceCount - new Set([...withSpace, ...excluded.filter(({ inService }) => inService)]).size;
 }
 
 /**

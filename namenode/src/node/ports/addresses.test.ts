@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Config, ConfigError, loadConfig, namenodeOptions } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
-import { rpcAddress } from './addresses.js';
+import { memberPortAddress, rpcAddress } from './addresses.js';
 
 const GROUP = {
   'fs.defaultFS': 'hdfs://ns',
@@ -31,4 +31,18 @@ test('a namenode that cannot determine its own id reports that, and does not res
     () => rpcAddress(configOf({ ...GROUP, 'dfs.ha.namenode.id': 'nn7' }, 'nn7')),
     (error) => error instanceof ConfigError && /"nn7" .*one of nn1, nn2 is expected/.test(error.message),
   );
+});
+
+test('a setting that has the default member port is named, instead of a collision at the start', () => {
+  const single = { 'fs.defaultFS': 'hdfs://single:9000' };
+  for (const [key, value] of [
+    ['dfs.namenode.http-address', '0.0.0.0:9001'],
+    ['dfs.namenode.servicerpc-address', 'single:9001'],
+    ['dfs.namenode.rpc-address.auxiliary-ports', '9005,9001'],
+  ] as const) {
+    assert.throws(() => memberPortAddress(configOf({ ...single, [key]: value })), new RegExp(`${key} has port 9001`));
+    const moved = configOf({ ...single, [key]: value, 'rfs.namenode.member-address': 'single:9002' });
+    assert.equal(memberPortAddress(moved).port, 9002);
+  }
+  assert.equal(memberPortAddress(configOf({ ...single, 'dfs.namenode.https-address': 'single:9001' })).port, 9001);
 });

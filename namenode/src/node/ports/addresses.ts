@@ -1,5 +1,12 @@
 import { DEFAULT_RPC_PORT, hdfsAuthority, parseAddress } from '@rfs/base/address';
-import { type Address, type Config, ConfigError, httpSchemeOf, namenodeOptions as options } from '@rfs/base/config';
+import {
+  type Address,
+  type Config,
+  ConfigError,
+  flightOptions,
+  httpSchemeOf,
+  namenodeOptions as options,
+} from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { ownNameservice } from '@rfs/client/namenodes';
 
@@ -16,27 +23,46 @@ export function rpcAddress(config: Config): BindAndAdvertisedAddress {
   return { bindHost: config.get(options.rpcBindHost) ?? address.host, port: address.port, host: address.host };
 }
 
-/** The address of the member port: rfs.namenode.member-address, or else the port number after the RPC port. */
+/**
+ * The address of the member port: rfs.namenode.member-address, or else the port number after the RPC port. Throws
+ * StartRefused if another setting has this port.
+ */
 export function memberPortAddress(config: Config): BindAndAdvertisedAddress {
   const rpc = rpcAddress(config);
   const { host, port } = config.get(options.memberAddress) ?? {
     host: rpc.host,
     port: rpc.port === 0 ? 0 : rpc.port + 1,
   };
+  const [rival] = otherPorts(config).find(([, other]) => port !== 0 && other === port) ?? [];
+  if (rival !== undefined) {
+    throw new StartRefused(
+      `${rival} has port ${port}, which is also this node's port for the members of its group (by default the RPC port ` +
+        `plus one). Change that setting, or set ${options.memberAddress.key}; in a group, set it for each namenode, ` +
+        'with the suffix .NAMESERVICE.ID',
+    );
+  }
   return { bindHost: config.get(options.rpcBindHost) ?? host, port, host };
 }
 
-/** Where the service RPC port listens, if there is one. Throws StartRefused if that is the member port. */
+/** The ports that a namenode opens besides its RPC port and its member port, each with its setting. */
+function otherPorts(config: Config): (readonly [key: string, port: number | undefined])[] {
+  const policy = config.get(options.httpPolicy);
+  const addresses = [
+    options.serviceAddress,
+    flightOptions.flightAddress,
+    ...(policy === 'HTTPS_ONLY' ? [] : [options.namenodeHttpAddress]),
+    ...(policy === 'HTTP_ONLY' ? [] : [options.namenodeHttpsAddress]),
+  ];
+  return [
+    ...addresses.map((option) => [option.key, config.get<Address | undefined>(option)?.port] as const),
+    ...(config.get(options.auxiliaryPorts) ?? []).map((port) => [options.auxiliaryPorts.key, port] as const),
+  ];
+}
+
+/** Where the service RPC port listens, if there is one. */
 export function serviceRpcAddress(config: Config): Address | undefined {
   const address = config.get(options.serviceAddress);
-  if (address === undefined) return undefined;
-  if (address.port !== 0 && address.port === memberPortAddress(config).port) {
-    throw new StartRefused(
-      `${options.serviceAddress.key} has port ${address.port}, which the members of the group need. Give each namenode ` +
-        `another one for them, in ${options.memberAddress.key}.NAMESERVICE.ID`,
-    );
-  }
-  return { host: config.get(options.serviceBindHost) ?? address.host, port: address.port };
+  return address && { host: config.get(options.serviceBindHost) ?? address.host, port: address.port };
 }
 
 /** The address of an HTTP port; by default of the one that this node advertises. */
