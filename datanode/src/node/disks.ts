@@ -4,7 +4,14 @@ import type { UnopenedDirectoryFailure } from '../reports/index.js';
 import { DiskSet, SlowDiskDetector, StorageDirectories } from '../store/index.js';
 import type { DatanodeBaseServices } from './base-services.js';
 import { diskLatencyObserver } from './latencies.js';
-import { diskSettings, slowDiskSettings, toleratedVolumeFailures, volumeLocations, workerCount } from './settings.js';
+import {
+  diskSettings,
+  reservedSpaceOf,
+  slowDiskSettings,
+  toleratedVolumeFailures,
+  volumeLocations,
+  workerCount,
+} from './settings.js';
 
 /** The data directories of a datanode, and the schedulers of their disks. */
 export interface Disks {
@@ -44,7 +51,7 @@ export async function openDisks({ config, env, storageLifecycle, latencies }: Da
         files: diskSet.files,
         random: random.fork('storage'),
         locations: volumeLocations(config),
-        reservation: { bytes: config.get(options.reservedBytes), percent: config.get(options.reservedPercent) },
+        reservation: (location) => reservedSpaceOf(config, location),
         permissions: config.get(options.dataDirPermissions),
         toleratedFailures: toleratedVolumeFailures(config),
       }),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { datanodeOptions, loadConfig } from '@rfs/base/config';
-import { workerCount } from './settings.js';
+import { datanodeOptions, findUnusedSettings, loadConfig } from '@rfs/base/config';
+import { reservedSpaceOf, volumeLocations, workerCount } from './settings.js';
 
 function workers(cores: number, disks: number, given: Readonly<Record<string, string>> = {}): number {
   const directories = Array.from({ length: disks }, (_, disk) => `/disk${disk}`).join(',');
@@ -15,4 +15,21 @@ test('the number of workers follows the cores and the disks, unless it is set', 
     [1, 1, 4, 31, 32],
   );
   assert.equal(workers(2, 1, { 'rfs.datanode.workers': '8' }), 8);
+});
+
+test('space is reserved by directory and storage type, by directory, by type, or for all volumes', () => {
+  const properties = {
+    'dfs.datanode.data.dir': '[SSD]/a,[SSD]file:///b/,[SSD]/c,/d',
+    'dfs.datanode.du.reserved./a.ssd': '1',
+    'dfs.datanode.du.reserved./a': '9',
+    'dfs.datanode.du.reserved./b': '2',
+    'dfs.datanode.du.reserved.ssd': '3',
+    'dfs.datanode.du.reserved': '4',
+    'dfs.datanode.du.reserved.pct.disk': '5',
+  };
+  const config = loadConfig(datanodeOptions, { properties });
+  const reserved = volumeLocations(config).map((location) => Object.values(reservedSpaceOf(config, location)).join());
+  assert.deepEqual(reserved, ['1,0', '2,0', '3,0', '4,5']);
+  const { missing, misspelt } = findUnusedSettings(config);
+  assert.deepEqual([...missing, ...misspelt], []);
 });

@@ -153,6 +153,23 @@ export function volumeLocations(config: Config): readonly VolumeLocation[] {
   return config.get(options.dataDirs).map(({ type, path }) => ({ directory: path, storageType: type }));
 }
 
+/**
+ * The space on a volume that is left for other programs. The most specific key applies: for the directory and the storage
+ * type, for the directory, or for the type (ReservedSpaceCalculator.getReservedFromConf). Throws ConfigError.
+ */
+export function reservedSpaceOf(
+  config: Config,
+  { directory, storageType }: VolumeLocation,
+): { bytes: number; percent: number } {
+  const type = storageType.toLowerCase();
+  const valueFor = (option: typeof options.reservedBytes): number =>
+    config.suffixed(option, directory, type) ??
+    config.suffixed(option, directory) ??
+    config.suffixed(option, type) ??
+    config.get(option);
+  return { bytes: valueFor(options.reservedBytes), percent: valueFor(options.reservedPercent) };
+}
+
 export function diskBalancerSettings(config: Config): DiskBalancerSettings {
   return {
     enabled: config.get(options.diskBalancer),

@@ -66,7 +66,7 @@ export class ReportingFixture {
           files: realFileSystem,
           random: seededRandom(1),
           locations: [{ directory: join(this.root, 'data'), storageType: 'DISK' }],
-          reservation: { bytes: 0, percent: 0 },
+          reservation: () => ({ bytes: 0, percent: 0 }),
           permissions: 0o700,
           toleratedFailures: 0,
         });

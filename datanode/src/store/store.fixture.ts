@@ -78,7 +78,7 @@ export class ReplicaStoreFixture {
       files,
       random,
       locations,
-      reservation: { bytes: 0, percent: 0 },
+      reservation: () => ({ bytes: 0, percent: 0 }),
       permissions: 0o700,
       toleratedFailures: 0,
     });

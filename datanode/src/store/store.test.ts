@@ -306,7 +306,7 @@ test('directories of another cluster or datanode are refused, and so are directo
     files: realFileSystem,
     random: seededRandom(9),
     locations: [{ directory: join(fixture.root, 'data0'), storageType: 'DISK' as const }],
-    reservation: { bytes: 0, percent: 0 },
+    reservation: () => ({ bytes: 0, percent: 0 }),
     permissions: 0o700,
     toleratedFailures: 0,
   };
@@ -335,7 +335,7 @@ test('as many directories may be unusable as are tolerated, but at least one mus
       files: realFileSystem,
       random: seededRandom(9),
       locations: names.map(at),
-      reservation: { bytes: 0, percent: 0 },
+      reservation: () => ({ bytes: 0, percent: 0 }),
       permissions: 0o700,
       toleratedFailures,
     });

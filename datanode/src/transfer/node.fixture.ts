@@ -146,7 +146,7 @@ export class TransferTestDatanode {
       files: mainDisks.files,
       random: seededRandom(node.root),
       locations: types.map((storageType, i) => ({ directory: join(node.root, `data${i}`), storageType })),
-      reservation: { bytes: 0, percent: 0 },
+      reservation: () => ({ bytes: 0, percent: 0 }),
       permissions: 0o700,
       toleratedFailures: 0,
     });

@@ -24,6 +24,8 @@ export interface ClientCallConfig {
   readonly maxXAttrBytes: number;
   /** Whether storage policies can be set, and by whom. */
   readonly storagePolicies: 'off' | 'superusers' | 'on';
+  /** False if dfs.storage.policy.satisfier.mode is none. */
+  readonly satisfiesStoragePolicies: boolean;
   /** True in a build without the feature that acts on tiering attributes. */
   readonly lacksTiering?: boolean;
   /** The policy of files without a storage policy. */

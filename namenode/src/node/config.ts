@@ -82,6 +82,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
       maxMetadataBytes: config.get(options.retentionMaxMetadataBytes),
     },
     storagePolicies: storagePolicyRule(config),
+    satisfiesStoragePolicies: config.get(options.satisfierMode) !== 'none',
     defaultStoragePolicy: defaultStoragePolicy(config),
     userEcPolicies: config.get(options.userEcPolicies),
     typeQuotas: config.get(options.typeQuotas),

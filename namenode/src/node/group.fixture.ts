@@ -82,6 +82,7 @@ export const TEST_SERVICE_CONFIG = {
   purgeEntries: PURGE,
   retention: { minFreeRatio: 0.1, maxInodes: 20, maxMetadataBytes: 1 << 30 },
   storagePolicies: 'on' as const,
+  satisfiesStoragePolicies: true,
   defaultStoragePolicy: HOT_STORAGE_POLICY,
   typeQuotas: true,
   userEcPolicies: true,

@@ -24,6 +24,7 @@ This page is generated from the option tables in \`common/base/src/config/option
 
 A value can be set in several places. The first of these that has it wins: a flag, \`-D key=value\`, an environment
 variable, \`hdfs-site.xml\`, \`core-site.xml\` (both in the directory given by \`--conf\` or \`HADOOP_CONF_DIR\`), the default.
+The files are [read as Hadoop reads them](site-files.md).
 Where HDFS has a key for a setting, rfs uses the same key, and its old names work too. When a value is bad or contradicts
 another one, the process does not start. The error names the key, the value, where it was set, and what is expected. The
 end of this page explains how rfs treats the other keys of HDFS.

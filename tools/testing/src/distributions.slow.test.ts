@@ -27,7 +27,7 @@ const DISTRIBUTIONS = {
       dfs.namenode.startup.delay.block.deletion.sec=3600 dfs.namenode.fslock.fair=false dfs.content-summary.limit=5000
       dfs.namenode.shared.edits.dir=qjournal://a:8485;b:8485;c:8485/main dfs.ha.fencing.methods=shell(/bin/true)
       dfs.ha.automatic-failover.enabled=true ipc.server.tcpnodelay=true fs.trash.interval=360`,
-    withoutEffect: 'dfs.namenode.checkpoint.dir dfs.namenode.name.dir.restore dfs.support.append dfs.webhdfs.enabled',
+    withoutEffect: 'dfs.namenode.checkpoint.dir dfs.namenode.name.dir.restore',
   },
   'Cloudera Manager': {
     settings: `dfs.namenode.name.dir.main.nn1=file://ROOT/nn1 dfs.namenode.name.dir.main.nn2=file://ROOT/nn2

@@ -17,6 +17,7 @@ export const DEPRECATED_KEYS: ReadonlyMap<string, string> = new Map([
   ['dfs.safemode.threshold.pct', 'dfs.namenode.safemode.threshold-pct'],
   ['dfs.socket.timeout', 'dfs.client.socket-timeout'],
   ['heartbeat.recheck.interval', 'dfs.namenode.heartbeat.recheck-interval'],
+  ['session.id', 'dfs.metrics.session-id'],
   ['slave.host.name', 'dfs.datanode.hostname'],
   ['dfs.access.time.precision', 'dfs.namenode.accesstime.precision'],
   ['dfs.replication.considerLoad', 'dfs.namenode.redundancy.considerLoad'],
@@ -50,3 +51,8 @@ export const DEPRECATED_KEYS: ReadonlyMap<string, string> = new Map([
   ['fs.checkpoint.period', 'dfs.namenode.checkpoint.period'],
   ['hadoop.configured.node.mapping', 'net.topology.configured.node.mapping'],
 ]);
+
+/** The current name of a key. */
+export function currentKey(key: string): string {
+  return DEPRECATED_KEYS.get(key) ?? key;
+}

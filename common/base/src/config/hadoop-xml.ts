@@ -1,96 +1,92 @@
-import { XMLParser, XMLValidator } from 'fast-xml-parser';
 import { pushAll } from '../collections/index.js';
 import { ConfigError } from './errors.js';
+import { parseXmlDocument, type XmlElement } from './xml-document.js';
 
 /** One `<property>` of a Hadoop configuration file. */
 export interface XmlProperty {
   readonly name: string;
-  readonly value: string;
-  /** Later files cannot change it. */
+  /** With its white space. Undefined if `<value>` is missing or empty: the property then changes no value. */
+  readonly value: string | undefined;
+  /** Later properties cannot change the value. */
   readonly final: boolean;
   /** Where the property was set, for messages. */
   readonly source: string;
 }
 
-/** A node in document order, as the parser returns it: either one tag with its children, or a text. */
-interface XmlNode {
-  readonly [tag: string]: readonly XmlNode[] | string | Readonly<Record<string, string>> | undefined;
+/** The properties of the file that an `include` element names; undefined if there is no such file. */
+type IncludeReader = (href: string) => readonly XmlProperty[] | undefined;
+
+/** The elements whose text belongs to a property. Hadoop uses the last two only for display. */
+const FIELDS: readonly string[] = ['name', 'value', 'final', 'source', 'tag'];
+
+/** The properties of one file, in order. Throws ConfigError when the text is not XML, or an included file is missing. */
+export function parseHadoopXml(text: string, source: string, include: IncludeReader): readonly XmlProperty[] {
+  const reader = new PropertyReader(source, include);
+  for (const root of parseXmlDocument(text, source)) reader.read(root);
+  return reader.properties;
 }
-
-const ATTRIBUTES = ':@';
-const TEXT = '#text';
-
-const parser = new XMLParser({
-  preserveOrder: true,
-  ignoreAttributes: false,
-  attributeNamePrefix: '',
-  parseTagValue: false,
-  parseAttributeValue: false,
-  trimValues: false,
-});
 
 /**
- * The properties of one file, in order. `include` returns the properties of a file named by `xi:include`. A property
- * can be written with elements or with attributes. Names and values are trimmed. Throws ConfigError when the text is
- * not a Hadoop configuration file.
+ * Hadoop ignores the structure of a file: it reacts to each tag by its local name, at any depth, and has one current
+ * property (Configuration.Parser). This class does the same, so that a misplaced element has the same effect.
  */
-export function parseHadoopXml(
-  text: string,
-  source: string,
-  include: (href: string) => readonly XmlProperty[],
-): readonly XmlProperty[] {
-  const broken = (wrong: string): ConfigError => ConfigError.ofSource(source, wrong);
-  if (text.trim() === '') throw broken('the file is empty; it must contain at least <configuration></configuration>');
-  const valid = XMLValidator.validate(text);
-  if (valid !== true) throw broken(`this is not valid XML. ${faultOf(valid.err)}`);
-  const root = (parser.parse(text) as readonly XmlNode[]).find((node) => node.configuration !== undefined);
-  if (root === undefined) throw broken('a <configuration> is expected');
-  const properties: XmlProperty[] = [];
-  for (const node of root.configuration as readonly XmlNode[]) {
-    if (node.property !== undefined) {
-      const property = propertyOf(node, source);
-      if (property !== undefined) properties.push(property);
-    } else if (node['xi:include'] !== undefined) {
-      const href = attributesOf(node).href;
-      if (href === undefined) throw broken('an xi:include needs an href');
-      pushAll(properties, include(href));
+class PropertyReader {
+  readonly properties: XmlProperty[] = [];
+  private readonly source: string;
+  private readonly include: IncludeReader;
+  private fields: Partial<Record<'name' | 'value' | 'final', string>> = {};
+  /** All text since a field last began. */
+  private text = '';
+  /** The href of the current include, if it names no file. */
+  private missingFile: string | undefined;
+  private hasFallback = false;
+
+  constructor(source: string, include: IncludeReader) {
+    this.source = source;
+    this.include = include;
+  }
+
+  read(element: XmlElement): void {
+    this.begin(element);
+    for (const child of element.children) {
+      if (typeof child === 'string') this.text += child;
+      else this.read(child);
+    }
+    this.end(element.name);
+  }
+
+  private begin({ name, attributes }: XmlElement): void {
+    if (FIELDS.includes(name)) this.text = '';
+    else if (name === 'property') this.fields = { ...attributes };
+    else if (name === 'fallback') this.hasFallback = true;
+    else if (name === 'include' && attributes.href !== undefined) {
+      const included = this.include(attributes.href);
+      if (included === undefined) this.missingFile = attributes.href;
+      else pushAll(this.properties, included);
     }
   }
-  return properties;
-}
 
-/** What the validator has found. When the file ends inside a tag, its message contains a JSON array of the open tags. */
-function faultOf({ code, msg, line }: { readonly code: string; readonly msg: string; readonly line: number }): string {
-  if (msg.startsWith("char '&'")) return `Line ${line}: write &amp; instead of &.`;
-  const open = code === 'InvalidXml' ? /\[[\s\S]*\]/.exec(msg)?.[0] : undefined;
-  if (open === undefined) return `Line ${line}: ${msg}`;
-  const tags = (JSON.parse(open) as readonly string[]).map((tag) => `</${tag}>`);
-  return `The file ends too early: ${tags.reverse().join(' ')} is missing.`;
-}
-
-function propertyOf(node: XmlNode, source: string): XmlProperty | undefined {
-  const fields = new Map(Object.entries(attributesOf(node)));
-  for (const child of node.property as readonly XmlNode[]) {
-    const tag = Object.keys(child).find((name) => name !== ATTRIBUTES && name !== TEXT);
-    if (tag !== undefined) fields.set(tag, textContent(child[tag] as readonly XmlNode[]));
+  private end(tag: string): void {
+    const { fields, text, source, missingFile, hasFallback } = this;
+    if (tag === 'name' && text !== '') fields.name = trimAsJava(text);
+    else if (tag === 'value' && text !== '') fields.value = text;
+    else if (tag === 'final') fields.final = text;
+    else if (tag === 'property') {
+      const isUnusedFallback = hasFallback && missingFile === undefined;
+      if (fields.name === undefined || isUnusedFallback) return;
+      this.properties.push({ name: fields.name, value: fields.value, final: fields.final === 'true', source });
+    } else if (tag === 'include') {
+      if (missingFile !== undefined && !hasFallback)
+        throw ConfigError.ofSource(source, `the included file ${missingFile} does not exist, and there is no fallback`);
+      this.missingFile = undefined;
+      this.hasFallback = false;
+    }
   }
-  const name = fields.get('name')?.trim();
-  const value = fields.get('value');
-  if (name === undefined || name === '' || value === undefined) return undefined;
-  return {
-    name,
-    value: trimPropertyValue(name, value),
-    final: fields.get('final')?.trim().toLowerCase() === 'true',
-    source,
-  };
 }
 
-function attributesOf(node: XmlNode): Readonly<Record<string, string>> {
-  return (node[ATTRIBUTES] as Readonly<Record<string, string>> | undefined) ?? {};
-}
-
-function textContent(children: readonly XmlNode[]): string {
-  return children.map((child) => child[TEXT] ?? '').join('');
+/** Removes white space from both ends. Unlike `trim`, it keeps a no-break space, as Java does. */
+export function trimAsJava(text: string): string {
+  return text.replace(/^[ \t\r\n]+|[ \t\r\n]+$/g, '');
 }
 
 /** The text of a Hadoop configuration file with these properties. */
@@ -103,10 +99,4 @@ export function formatHadoopXml(properties: Readonly<Record<string, string>>): s
 
 export function escapeXml(text: string): string {
   return text.replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
-}
-
-/** A value without the white space around it. An access list that begins with a space has only groups, so that stays. */
-export function trimPropertyValue(key: string, value: string): string {
-  const hasOnlyGroups = /\.(acl(\..*)?|administrators)$/.test(key) && /^ +\S/.test(value);
-  return hasOnlyGroups ? ` ${value.trim()}` : value.trim();
 }

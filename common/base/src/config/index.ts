@@ -38,6 +38,7 @@ export { userAndGroupOptions } from './options/security/users.js';
 export { tracingOptions } from './options/tracing.js';
 export { webOptions } from './options/web.js';
 export type { ConfigSnapshot } from './properties.js';
+export { javaSystemProperties } from './properties.js';
 export { findSecretSettings, redactUrlPassword } from './secrets.js';
 export { isSecure } from './secure.js';
 export { type PostgresLocation, parseStoreUrl, remoteStoreWarning, type TikvLocation } from './store-url.js';

@@ -1,6 +1,7 @@
-import { DEPRECATED_KEYS } from './deprecated.js';
+import { currentKey } from './deprecated.js';
 import { ConfigError } from './errors.js';
-import { trimPropertyValue, type XmlProperty } from './hadoop-xml.js';
+import { hadoopDefault } from './hadoop/hadoop-default.js';
+import { trimAsJava, type XmlProperty } from './hadoop-xml.js';
 
 export interface RawConfigValue {
   readonly value: string;
@@ -21,15 +22,18 @@ export interface ConfigSnapshot {
   readonly facts: SubstitutionVariables;
 }
 
-/** The same limit as Configuration.MAX_SUBST. */
-const DEEPEST_SUBSTITUTION = 20;
+/** Hadoop allows 19, but only in the values that it reads. rfs reads all values, including those of other programs. */
+const MAX_SUBSTITUTIONS = 1000;
+const VARIABLE = /\$\{([^}$ ]+)\}/;
+/** The keys whose values are not trimmed: passwords, and access lists, in which the first space ends the users. */
+const UNTRIMMED_KEY = /password$|\.administrators$|\.(acl|blacklist)(\.|$)/;
 
 /**
  * The keys and raw values from all sources. A later value replaces an earlier one, unless the earlier one was final. An
  * old key name counts as the new one.
  *
  * `${name}` is replaced by the value of another property or a system fact. `${env.NAME}`, `${env.NAME-word}` and
- * `${env.NAME:-word}` are replaced by an environment variable. An unknown name is left as it is, as in Hadoop.
+ * `${env.NAME:-word}` are replaced by an environment variable.
  */
 export class RawConfigProperties {
   private readonly values: Map<string, RawConfigValue>;
@@ -50,14 +54,14 @@ export class RawConfigProperties {
     for (const { name, value, final, source } of properties) {
       const key = currentKey(name);
       if (this.finals.has(key)) continue;
-      this.values.set(key, { value, source });
+      if (value !== undefined) this.values.set(key, { value, source });
       if (final) this.finals.add(key);
     }
   }
 
   /** Sets a value that has priority over all files. */
   override(key: string, value: string, source: string): void {
-    this.values.set(currentKey(key), { value: trimPropertyValue(key, value), source });
+    this.values.set(currentKey(key), { value, source });
   }
 
   /** Sets a value for the case that no other source sets one. */
@@ -74,35 +78,57 @@ export class RawConfigProperties {
 
   get(key: string): RawConfigValue | undefined {
     const found = this.values.get(currentKey(key));
-    if (found === undefined || !found.value.includes('${')) return found;
-    return { value: this.substitute(found.value, key, found.source, 0), source: found.source };
+    if (found === undefined) return undefined;
+    const value = this.substitute(key, found);
+    return { value: UNTRIMMED_KEY.test(key) ? value : trimAsJava(value), source: found.source };
   }
 
   keys(): IterableIterator<string> {
     return this.values.keys();
   }
 
-  private substitute(text: string, key: string, source: string, depth: number): string {
-    if (depth > DEEPEST_SUBSTITUTION) {
-      throw new ConfigError([{ key, value: text, source, expected: 'the value refers to itself' }]);
+  /** Replaces variables from the left, and stops at the first one that has no value (Configuration.substituteVars). */
+  private substitute(key: string, { value: original, source }: RawConfigValue): string {
+    let text = original;
+    for (let count = 0; count < MAX_SUBSTITUTIONS; count++) {
+      const match = VARIABLE.exec(text);
+      const value = match === null ? undefined : this.lookUp(match[1]!);
+      if (match === null || value === undefined) return text;
+      if (value.includes(match[0])) return original;
+      text = text.slice(0, match.index) + value + text.slice(match.index + match[0].length);
     }
-    return text.replace(/\$\{([^{}$\s]+)\}/g, (whole, name: string) => {
-      const value = this.lookUp(name);
-      return value === undefined ? whole : this.substitute(value, key, source, depth + 1);
-    });
+    throw new ConfigError([{ key, value: original, source, expected: 'the value refers to itself' }]);
   }
 
   private lookUp(name: string): string | undefined {
-    const environment = /^env\.([^:-]+)(?:(:?-)(.*))?$/.exec(name);
-    if (environment !== null) {
-      const value = this.facts.environment[environment[1]!];
-      const missing = value === undefined || (value === '' && environment[2] === ':-');
-      return missing && environment[2] !== undefined ? environment[3] : value;
-    }
-    return this.facts.system[name] ?? this.values.get(currentKey(name))?.value;
+    const { environment, system } = this.facts;
+    const [, variable, operator, otherwise] = /^env\.(?=.)(.*?)(?:(:?-)(.*))?$/s.exec(name) ?? [];
+    const outside = variable === undefined ? ownValue(system, name) : ownValue(environment, variable);
+    return (
+      (operator === ':-' ? outside || otherwise : (outside ?? otherwise)) ??
+      this.values.get(currentKey(name))?.value ??
+      (hadoopDefault(name) || undefined)
+    );
   }
 }
 
-function currentKey(key: string): string {
-  return DEPRECATED_KEYS.get(key) ?? key;
+function ownValue(values: Readonly<Record<string, string | undefined>>, name: string): string | undefined {
+  return Object.hasOwn(values, name) ? values[name] : undefined;
+}
+
+/** The Java system properties that site files refer to, as Hadoop's scripts set them. */
+export function javaSystemProperties(
+  user: { readonly username: string; readonly homedir: string },
+  environment: SubstitutionVariables['environment'],
+): SubstitutionVariables['system'] {
+  const { HADOOP_HOME: home, HADOOP_LOG_DIR: logs = home && `${home}/logs`, HADOOP_IDENT_STRING: id } = environment;
+  return {
+    'user.name': user.username,
+    'user.home': user.homedir,
+    'java.io.tmpdir': '/tmp',
+    'file.separator': '/',
+    'hadoop.id.str': id ?? user.username,
+    ...(home && { 'hadoop.home.dir': home }),
+    ...(logs && { 'hadoop.log.dir': logs }),
+  };
 }

@@ -32,3 +32,14 @@ test('a password comes from the credential provider of its own file, and otherwi
     /core-site.xml.*only a local JCEKS/s,
   );
 });
+
+test('without the clear-text fallback, a password in the same configuration is not used', () => {
+  const xml = [
+    { name: options.clearTextFallback.key, value: 'false', source: 'core-site.xml' },
+    { name: options.ldapBindPassword.key, value: 'plain', source: 'core-site.xml' },
+    { name: options.keystorePassword.key, value: 'plain', source: 'ssl-server.xml' },
+  ].map((property) => ({ ...property, final: false }));
+  const config = loadConfig(options, { xml });
+  assert.equal(passwordOf(config, options.ldapBindPassword, options.credentialProviders), undefined);
+  assert.equal(passwordOf(config, options.keystorePassword, options.sslServerProviders), 'plain');
+});

@@ -6,7 +6,7 @@ const decrypted = new WeakMap<Config, Map<string, string>>();
 
 /**
  * The password from the first credential provider that has the key of `setting` as an alias, or else the value of
- * `setting` (Configuration.getPassword). Throws ConfigError if a provider cannot be read.
+ * `setting` if that is allowed (Configuration.getPassword). Throws ConfigError if a provider cannot be read.
  */
 export function passwordOf(
   config: Config,
@@ -28,5 +28,9 @@ export function passwordOf(
       );
     }
   }
-  return known.get(setting.key) ?? config.get(setting);
+  const { clearTextFallback, credentialProviders } = credentialProviderOptions;
+  // Hadoop loads each SSL file as a configuration of its own, to which the switch in core-site.xml does not apply.
+  const isSwitched =
+    providers === credentialProviders || config.sourceOf(setting) === config.sourceOf(clearTextFallback);
+  return known.get(setting.key) ?? (isSwitched && !config.get(clearTextFallback) ? undefined : config.get(setting));
 }

@@ -5,6 +5,7 @@ import {
   type ConfigRule,
   clientConfigRules,
   clientOptions,
+  javaSystemProperties,
   loadConfig,
   type OptionTable,
   readConfigDirectory,
@@ -54,9 +55,10 @@ export function findClientConfig(
   rules: readonly ConfigRule[] = clientConfigRules,
 ): ClientConfig {
   const { environment, workingDirectory = '.', confFiles = [], properties = {}, keytab } = sources;
-  const directory = sources.confDirectory ?? environment.HADOOP_CONF_DIR;
-  const inDirectory = directory ? readConfigDirectory(resolve(workingDirectory, directory)) : [];
-  const inFiles = confFiles.flatMap((file) => readConfigFile(resolve(workingDirectory, file)));
+  const given = sources.confDirectory ?? environment.HADOOP_CONF_DIR;
+  const directory = given ? resolve(workingDirectory, given) : undefined;
+  const inDirectory = directory ? readConfigDirectory(directory) : [];
+  const inFiles = confFiles.flatMap((file) => readConfigFile(resolve(workingDirectory, file), directory));
   const user = environment.HADOOP_USER_NAME || ownUserName();
   const config = loadConfig(
     { ...clientOptions, ...more },
@@ -64,7 +66,7 @@ export function findClientConfig(
       properties,
       environment,
       xml: [...inDirectory, ...inFiles],
-      system: { 'user.name': user, 'user.home': ownHome() },
+      system: javaSystemProperties({ username: ownUserName(), homedir: ownHome() }, environment),
     },
     rules,
   );

@@ -46,7 +46,7 @@ export interface StorageDirectoriesOptions {
   readonly files: FileSystem;
   readonly random: Random;
   readonly locations: readonly VolumeLocation[];
-  readonly reservation: NonDfsReservedSpace;
+  readonly reservation: (location: VolumeLocation) => NonDfsReservedSpace;
   /** The permissions of the directories themselves (`dfs.datanode.data.dir.perm`). */
   readonly permissions: number;
   /** `dfs.datanode.failed.volumes.tolerated` */
@@ -195,8 +195,9 @@ export class StorageDirectories {
     namespace: NamespaceIdentity,
     isLive: LivenessTest,
   ): Volume {
-    const { files, random, reservation } = this.options;
+    const { files, random } = this.options;
     const { location, lock: directoryLock, version } = directory;
+    const reservation = this.options.reservation(location);
     const storageId = version.get('storageID') ?? `DS-${randomUuid(random)}`;
     const directories = blockPoolDirectories(location.directory, namespace.blockPoolId);
     const catalog = new DigestCatalog(files, directories.finalized, (record) => isLive(index, record));

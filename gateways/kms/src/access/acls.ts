@@ -1,4 +1,4 @@
-import { ConfigError, readConfigFile, type XmlProperty } from '@rfs/base/config';
+import { ConfigError, loadConfig, readConfigFile, type XmlProperty } from '@rfs/base/config';
 import { nodeDisk } from '@rfs/base/disk';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
@@ -59,9 +59,16 @@ export class KmsAcls {
     if (!properties.some(({ name }) => name.includes('key.acl.'))) {
       for (const name of KEY_PERMISSIONS) texts.set(`default.key.acl.${name}`, '*');
     }
-    for (const { name, value, source } of properties) {
+    const config = loadConfig({}, { xml: properties });
+    for (const { name, source } of properties) {
       const match = KNOWN_NAME.exec(name);
       if (match === null) throw ConfigError.ofSource(source, `${name} is not the name of an ACL of the KMS`);
+      const value = config.raw(name);
+      if (value === undefined) {
+        // Hadoop ignores an empty value. It then has no blacklist or whitelist, so the default of rfs is removed.
+        if (!name.startsWith('hadoop.kms.acl.')) texts.delete(name);
+        continue;
+      }
       if (match.groups?.key !== undefined) this.namedKeys.add(match.groups.key);
       texts.set(name, value);
     }

@@ -23,6 +23,7 @@ test('setXAttr cannot make a request to satisfy a policy when storage policies a
       .refusal;
   assert.equal(set({}), undefined);
   assert.match(set({ storagePolicies: 'off' })!.message, /dfs.storage.policy.enabled/);
+  assert.match(set({ satisfiesStoragePolicies: false })!.message, /satisfier.mode is set to none/);
 });
 
 test('an attribute in a batch is checked like a single one', () => {

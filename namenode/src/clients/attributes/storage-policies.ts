@@ -52,10 +52,12 @@ function checkMarks({ config }: StoragePolicyDeps): Failure<ExceptionCode> | und
   );
 }
 
-/** FSNamesystem.checkStoragePolicyEnabled */
+/** FSNamesystem.checkStoragePolicyEnabled and validateStoragePolicySatisfy */
 function checkSwitchedOn(verb: string, { config }: StoragePolicyDeps): Failure<ExceptionCode> | undefined {
-  if (config.storagePolicies !== 'off') return undefined;
-  return failure('IOException', `Failed to ${verb} storage policy since dfs.storage.policy.enabled is set to false.`);
+  const refusal = (since: string) => failure('IOException', `Failed to ${verb} storage policy since ${since}.`);
+  if (config.storagePolicies === 'off') return refusal('dfs.storage.policy.enabled is set to false');
+  if (verb !== 'satisfy' || config.satisfiesStoragePolicies) return undefined;
+  return refusal('dfs.storage.policy.satisfier.mode is set to none. Use rfs mover');
 }
 
 /** Refuses a name that no policy has. */

@@ -4,6 +4,7 @@ import {
   type Config,
   type ConfigRule,
   type ConfigSources,
+  javaSystemProperties,
   loadConfig,
   namenodeOptions,
   type Option,
@@ -87,7 +88,6 @@ export async function loadDaemonConfig(
   try {
     if (!takesWords && words.length > 0) throw new UsageError(`Unknown argument: ${words[0]}`);
     const directory = conf ?? environment.HADOOP_CONF_DIR;
-    const { username, homedir } = userInfo();
     const load = (own: ConfigSources['scope']): Config =>
       loadConfig(
         table,
@@ -96,7 +96,7 @@ export async function loadDaemonConfig(
           properties: { ...settingsOf(own), ...parsePropertyArguments(settings ?? []) },
           environment,
           xml: directory === undefined ? [] : readConfigDirectory(resolve(workingDirectory, directory), true),
-          system: { 'user.name': username, 'user.home': homedir },
+          system: javaSystemProperties(userInfo(), environment),
           ...(own === undefined ? {} : { scope: own }),
         },
         rules,

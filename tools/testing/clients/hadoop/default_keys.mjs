@@ -1,18 +1,13 @@
 // Compares the keys and defaults of HDFS in a source file of rfs, which is the first argument, with the default files
 // of HDFS, which are the other arguments. With UPDATE=1 it writes the source file again.
 import { readFileSync, writeFileSync } from 'node:fs';
-import { parseHadoopXml } from '../../../../common/base/dist/config/index.js';
+import { readConfigFile } from '../../../../common/base/dist/config/index.js';
 
 const [source, ...files] = process.argv.slice(2);
 const found = new Map();
 for (const file of files) {
-  const xml = readFileSync(file, 'utf8');
-  // Some entries have no <value>. For a program that only reads them, that is the same as no default.
-  const names = [...xml.replace(/<!--.*?-->/gs, '').matchAll(/<name>\s*(\S+?)\s*<\/name>/g)].map((match) => match[1]);
-  for (const { name, value } of [
-    ...names.map((each) => ({ name: each, value: '' })),
-    ...parseHadoopXml(xml, file, () => []),
-  ]) {
+  for (const { name, value: text = '' } of readConfigFile(file)) {
+    const value = text.trim();
     if (name.includes('EXAMPLE')) continue;
     if (!found.has(name) || value !== '') found.set(name, value.replace(/\s+/g, ' '));
   }

@@ -159,7 +159,8 @@ describe('daemons are reconfigured while they run', () => {
     };
     fs.writeFileSync(join(dir, 'excluded'), '127.0.0.1\n');
     assert.match(await refresh(join(dir, 'excluded')), /Status : Decommission/);
-    assert.doesNotMatch(await refresh(''), /Status : Decommission/);
+    // As in Hadoop, a blank value replaces an earlier one, and an empty value does not.
+    assert.doesNotMatch(await refresh(' '), /Status : Decommission/);
   });
 
   test('-refreshNamenodes adds a namenode and removes it again', async () => {

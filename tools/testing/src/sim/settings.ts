@@ -57,6 +57,7 @@ export const SIM_SERVICE_CONFIG: ServiceConfig = {
   purgeEntries: 4,
   retention: { minFreeRatio: 0.1, maxInodes: 40, maxMetadataBytes: 1 << 30 },
   storagePolicies: 'on',
+  satisfiesStoragePolicies: true,
   defaultStoragePolicy: HOT_STORAGE_POLICY,
   typeQuotas: true,
   userEcPolicies: true,

@@ -15,8 +15,10 @@ export interface HadoopKeyGroup {
   readonly keys: readonly string[];
 }
 
-/** Keys that HDFS reads although its default files do not have them, with their defaults. */
+/** Keys that HDFS 3 or HDFS 2 reads although the default files do not have them, with their defaults. */
 export const UNDOCUMENTED_HADOOP_KEYS: Readonly<Record<string, string>> = {
+  'dfs.support.append': 'true',
+  'dfs.webhdfs.enabled': 'true',
   'dfs.namenode.snapshot.deletion.ordered': 'false',
   'dfs.namenode.snapshot.deletion.ordered.gc.period.ms': '300000',
   'ssl.server.exclude.cipher.list': '',
@@ -89,7 +91,7 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   ),
   group(
     'needless',
-    'The storage policy satisfier always runs on the leader. The satisfier and the mover move a few replicas at a time.',
+    'The storage policy satisfier runs on the leader. The satisfier and the mover move a few replicas at a time.',
     'dfs.storage.policy.satisfier.* dfs.mover.*',
   ),
   group(
@@ -112,7 +114,12 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   group(
     'missing',
     'Top users are always tracked, over 1, 5 and 25 minutes. There are no percentile metrics; /metrics has histograms.',
-    `dfs.namenode.top.* *.percentiles.intervals rpc.metrics.* dfs.*.metrics.logger.* hadoop.prometheus.endpoint.enabled`,
+    `dfs.namenode.top.* *.percentiles.intervals rpc.metrics.* dfs.*.metrics.logger.*`,
+  ),
+  group(
+    'missing',
+    "There is no /prom. Metrics for Prometheus are always served at /metrics, under rfs's own names; change the scrape path.",
+    'hadoop.prometheus.endpoint.enabled',
   ),
   group(
     'missing',
@@ -155,10 +162,15 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
     'rfs always behaves as HDFS does with the default value.',
     `dfs.namenode.file.close.num-committed-allowed
     dfs.permissions.ContentSummary.subAccess
-    dfs.datanode.round-robin-volume-choosing-policy.* dfs.datanode.du.reserved.calculator dfs.block.scanner.skip.recent.accessed
+    dfs.datanode.round-robin-volume-choosing-policy.* dfs.block.scanner.skip.recent.accessed
     dfs.datanode.nameservices.*
     dfs.ha.nn.not-become-active-in-safemode dfs.datanode.fixed.volume.size
     dfs.webhdfs.rest-csrf.*`,
+  ),
+  group(
+    'missing',
+    'The larger of dfs.datanode.du.reserved and dfs.datanode.du.reserved.pct always applies.',
+    'dfs.datanode.du.reserved.calculator',
   ),
   group(
     'needless',
@@ -179,8 +191,8 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   ),
   group(
     'missing',
-    'The password of credential files comes from HADOOP_CREDSTORE_PASSWORD, and a password that they lack from the settings.',
-    'hadoop.security.credstore.* hadoop.security.credential.clear-text-fallback',
+    'The password of credential files comes from HADOOP_CREDSTORE_PASSWORD.',
+    'hadoop.security.credstore.*',
   ),
   group(
     'missing',

@@ -5,7 +5,7 @@ import { httpsOptions } from '../options/security/http-security.js';
 import { SASL_RESOLVER_KEY, usesPortBasedSaslResolver } from '../options/security/port-protection.js';
 import { isSecure } from '../secure.js';
 
-/** An HDFS setting that requests protection that rfs does not have. */
+/** An HDFS setting that requests protection that rfs does not have, or turns off a service that rfs always offers. */
 export interface UnsupportedSecuritySetting {
   readonly key: string;
   /** The values that request no protection. An empty value never requests any. */
@@ -18,8 +18,62 @@ export interface UnsupportedSecuritySetting {
   readonly reason: string;
 }
 
+const servesNoHttps = (config: Config): boolean => config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY';
+
+/** A switch of namenodes that rfs has only in one position. */
+const alwaysOn = (key: string, what: string): UnsupportedSecuritySetting => ({
+  key,
+  harmless: /^true$/i,
+  isOfNamenodes: true,
+  reason: `${what} cannot be turned off; remove this setting if that is acceptable`,
+});
+
 /** All settings that are refused. */
 export const UNSUPPORTED_SECURITY_SETTINGS: readonly UnsupportedSecuritySetting[] = [
+  {
+    key: 'dfs.webhdfs.enabled',
+    harmless: /^true$/i,
+    reason:
+      'as in Hadoop 3, WebHDFS cannot be turned off; set hadoop.security.authentication or restrict access to the ' +
+      'HTTP ports, and remove this setting',
+  },
+  alwaysOn('dfs.support.append', 'appends'),
+  alwaysOn('dfs.namenode.snapshotdiff.allow.snap-root-descendant', 'snapshot diffs of subdirectories'),
+  alwaysOn('dfs.namenode.top.enabled', 'the tracking of top users'),
+  {
+    key: 'dfs.xframe.value',
+    harmless: /^(SAMEORIGIN|ALLOW-FROM)$/i,
+    requestsNoProtection: (config) => /^false$/i.test(config.raw('dfs.xframe.enabled') ?? ''),
+    reason: 'the console cannot be framed, but other pages allow frames of their own origin; remove this setting',
+  },
+  {
+    key: 'hadoop.ssl.enabled.protocols',
+    harmless: /\bTLSv1\.2\b/,
+    requestsNoProtection: servesNoHttps,
+    reason:
+      'HTTPS accepts TLS 1.2 and 1.3; to require 1.3, put --tls-min-v1.3 in NODE_OPTIONS, and remove this setting',
+  },
+  ...(
+    [
+      ['ssl.server.include.cipher.list', /^$/],
+      // Node.js offers none of these.
+      ['ssl.server.exclude.cipher.list', /^((?=[^,]*(RC[24]|DES|NULL|EXPORT|MD5|anon|KRB5))[^,]*(,|$))*$/],
+    ] as const
+  ).map(
+    ([key, harmless]): UnsupportedSecuritySetting => ({
+      key,
+      harmless,
+      requestsNoProtection: servesNoHttps,
+      reason:
+        'HTTPS uses the cipher suites of Node.js; choose them with --tls-cipher-list in NODE_OPTIONS, and remove this setting',
+    }),
+  ),
+  {
+    key: 'hadoop.http.sni.host.check.enabled',
+    harmless: /^false$/i,
+    requestsNoProtection: servesNoHttps,
+    reason: 'HTTPS does not compare the host of a request with its certificate; remove this setting',
+  },
   {
     key: 'hadoop.http.authentication.type',
     harmless: /^simple$/i,
@@ -59,7 +113,7 @@ export const UNSUPPORTED_SECURITY_SETTINGS: readonly UnsupportedSecuritySetting[
     (key): UnsupportedSecuritySetting => ({
       key,
       harmless: /^false$/i,
-      requestsNoProtection: (config) => config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY',
+      requestsNoProtection: servesNoHttps,
       reason:
         'HTTPS does not require certificates from clients; remove this setting, and set hadoop.security.authentication',
     }),

@@ -22,7 +22,7 @@ Every key of HDFS 3.4.1's default files that is not listed above is listed here;
 
 ### Refused
 
-These keys request protection that rfs does not provide. A daemon refuses to start if one of them is enabled.
+These keys can request protection that rfs does not provide, or turn off a service that it always offers. A daemon then refuses to start.
 
 | key | why, and what to do |
 |---|---|

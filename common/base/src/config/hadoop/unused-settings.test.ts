@@ -78,6 +78,25 @@ describe('protection that rfs does not have', () => {
     }
   });
 
+  test('a service that cannot be turned off prevents startup', () => {
+    assert.throws(load({ 'dfs.webhdfs.enabled': 'false' }), /dfs\.webhdfs\.enabled.*cannot be turned off/);
+    for (const key of ['dfs.webhdfs.enabled', 'dfs.support.append', 'dfs.namenode.top.enabled']) {
+      assert.throws(() => survey({ [key]: 'false' }), /cannot be turned off/, key);
+      assert.equal(survey({ [key]: 'true' }).missing.size, 0, key);
+    }
+  });
+
+  test('with HTTPS, a restriction of TLS is refused unless Node.js meets it anyway', () => {
+    const withHttps = (key: string, value: string) =>
+      load({ 'dfs.http.policy': 'HTTPS_ONLY', 'ssl.server.keystore.location': '/keys', [key]: value });
+    const excluded = 'ssl.server.exclude.cipher.list';
+    const weak = 'TLS_ECDHE_RSA_WITH_RC4_128_SHA,\n  SSL_RSA_WITH_DES_CBC_SHA';
+    withHttps(excluded, weak)();
+    withHttps('hadoop.ssl.enabled.protocols', 'TLSv1.2,TLSv1.3')();
+    assert.throws(withHttps(excluded, `${weak},TLS_RSA_WITH_AES_128_CBC_SHA`), /--tls-cipher-list/);
+    assert.throws(withHttps('hadoop.ssl.enabled.protocols', 'TLSv1.3'), /--tls-min-v1.3/);
+  });
+
   test('an unsupported block placement safeguard prevents only namenodes from starting', () => {
     const properties = { 'dfs.block.replicator.classname': 'org.example.UpgradeDomains' };
     assert.throws(() => survey(properties), /does not support upgrade domains/);
@@ -88,7 +107,9 @@ describe('protection that rfs does not have', () => {
     load(Object.fromEntries(UNSUPPORTED_SECURITY_SETTINGS.map(({ key }) => [key, ''])))();
     load(Object.fromEntries(UNSUPPORTED_SECURITY_SETTINGS.map(({ key }) => [key, HDFS_DEFAULTS[key] ?? ''])))();
     assert.deepEqual(
-      UNSUPPORTED_SECURITY_SETTINGS.filter(({ key }) => options.has(key) || HDFS_DEFAULTS[key] === undefined),
+      UNSUPPORTED_SECURITY_SETTINGS.filter(
+        ({ key }) => options.has(key) || (HDFS_DEFAULTS[key] ?? UNDOCUMENTED_HADOOP_KEYS[key]) === undefined,
+      ),
       [],
       'a setting that rfs supports is an option and is not refused',
     );
@@ -99,14 +120,14 @@ describe('settings in a configuration', () => {
   test('settings without effect are reported with the reason, unless they have the default value of HDFS', () => {
     const { missing, needless, misspelt } = survey({
       'dfs.namenode.audit.loggers': 'com.example.Audit',
-      'dfs.namenode.top.enabled': 'false',
+      'dfs.namenode.top.num.users': '5',
       'dfs.datanode.max.locked.memory': '0',
       'dfs.namenode.handler.count': '100',
       'dfs.ha.fencing.methods.ns1': 'qjournal://a:8485/ns1',
       'fs.s3a.endpoint': 'here',
       'dfs.replication': '2',
     });
-    assert.deepEqual([...missing.values()], [['dfs.namenode.audit.loggers'], ['dfs.namenode.top.enabled']]);
+    assert.deepEqual([...missing.values()], [['dfs.namenode.audit.loggers'], ['dfs.namenode.top.num.users']]);
     assert.deepEqual(needless, ['dfs.namenode.handler.count', 'dfs.ha.fencing.methods.ns1']);
     assert.equal(misspelt.size, 0);
   });
@@ -137,6 +158,8 @@ describe('settings in a configuration', () => {
       'dfs.client.failover.proxy.provider.n': 'x',
       'com.example.dfs.replicaton': '2',
       'dfs.our.own.word': '1',
+      'fs.AbstractFileSystem.oss.impl': 'org.apache.hadoop.fs.aliyun.oss.OSS',
+      'fs.AbstractFileSystem.s3.impl': 'org.apache.hadoop.fs.s3a.S3A',
       'fs.hdfs.impl': 'org.apache.hadoop.hdfs.DistributedFileSystem',
       'fs.hdfs.impl.disable.cache': 'true',
     });

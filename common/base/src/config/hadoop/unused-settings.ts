@@ -1,4 +1,5 @@
 import type { Config } from '../config.js';
+import { HDFS_DEFAULT_OVER_CORE_SITE } from '../files.js';
 import type { Option, OptionTable } from '../option.js';
 import { balancerOptions } from '../options/balancer.js';
 import { KEY_PORT_PLACEHOLDER } from '../options/call-queue.js';
@@ -14,15 +15,25 @@ import { findSimilarKey } from './similar-keys.js';
 /**
  * Names that look like settings of HDFS or rfs. Other names belong to the site, as does the class of any file system.
  */
-const HDFS_LIKE_KEY = /^(?!fs\.\w+\.impl\b)(dfs|fs|hadoop|ipc|io|net|ha|rfs)\./;
+const HDFS_LIKE_KEY = /^(?!fs\.(AbstractFileSystem\.)?[\w+-]+\.impl\b)(dfs|fs|hadoop|ipc|io|net|ha|rfs)\./;
 
 /** Key prefixes that only HDFS and rfs use. */
 const HDFS_ONLY_KEY = /^(dfs|rfs)\./;
 const UNKNOWN = { status: 'missing', why: "This key is unknown to rfs and is not in HDFS's default files." } as const;
 const NOT_SCOPED = { status: 'missing', why: 'This key cannot be set per nameservice or per node.' } as const;
+const IN_CORE_SITE = {
+  status: 'missing',
+  why: "As in Hadoop, HDFS's default overrides core-site.xml. Set this key in hdfs-site.xml.",
+} as const;
 
 /** Options that are read with a suffix, although they do not describe the node itself. */
-const SUFFIXED: ReadonlySet<Option<unknown>> = new Set([namenodeOptions.namenodeIds]);
+const SUFFIXED: ReadonlySet<Option<unknown>> = new Set([
+  namenodeOptions.namenodeIds,
+  datanodeOptions.reservedBytes,
+  datanodeOptions.reservedPercent,
+]);
+/** The reserved space for one directory or storage type. The group is the key of the option. */
+const RESERVED_SPACE_KEY = /^(dfs\.datanode\.du\.reserved(?:\.pct)?)\.(?:\/.*|disk|ssd|archive|ram_disk|nvdimm)$/;
 
 /** The settings that no option of rfs uses. */
 export interface UnusedSettings {
@@ -47,8 +58,9 @@ export function findUnusedSettings(config: Config, additional: OptionTable = {})
     const name = known.nameOf(key);
     const meant = name === undefined && HDFS_LIKE_KEY.test(key) ? findSimilarKey(key, known.names) : undefined;
     if (meant !== undefined) misspelt.set(key, meant);
-    if (meant !== undefined || isDefault(config.raw(key) ?? '', name ?? key)) continue;
-    const group = known.groupOf(key, name);
+    const isOverridden = config.sourceOf({ key }) === HDFS_DEFAULT_OVER_CORE_SITE;
+    if (!isOverridden && (meant !== undefined || isDefault(config.raw(key) ?? '', name ?? key))) continue;
+    const group = isOverridden ? IN_CORE_SITE : known.groupOf(key, name);
     if (group?.status === 'needless') needless.push(key);
     if (group?.status === 'missing') missing.set(group.why, [...(missing.get(group.why) ?? []), key]);
   }
@@ -97,6 +109,8 @@ class KnownKeys {
   nameOf(key: string): string | undefined {
     const whole = key.replace(/^ipc\.\d+\./, `ipc.${KEY_PORT_PLACEHOLDER}.`);
     if (this.names.has(whole)) return whole;
+    const reserved = RESERVED_SPACE_KEY.exec(key)?.[1];
+    if (reserved !== undefined) return reserved;
     const filled = [...this.options.keys()].find((name) => name.includes('<') && key.startsWith(name.split('<')[0]!));
     if (filled !== undefined) return filled;
     for (let end = key.lastIndexOf('.'); end > 0; end = key.lastIndexOf('.', end - 1)) {

@@ -152,13 +152,13 @@ export const datanodeOptions = {
     key: 'dfs.datanode.du.reserved',
     type: byteSizeSetting(0),
     default: '0',
-    help: 'Space on each volume that the datanode leaves free for other programs.',
+    help: 'Space on each volume that the datanode leaves free for other programs. The key may end with a storage type (.ssd), a directory (./data/1) or both (./data/1.ssd).',
   }),
   reservedPercent: defineOption({
     key: 'dfs.datanode.du.reserved.pct',
     type: decimalSetting(0, 100),
     default: '0',
-    help: 'Percentage of each volume that the datanode leaves free. If dfs.datanode.du.reserved is larger, it applies instead.',
+    help: 'Percentage of each volume that the datanode leaves free. If dfs.datanode.du.reserved is larger, it applies instead. The key takes the same endings.',
   }),
   failedVolumesTolerated: defineOption({
     key: 'dfs.datanode.failed.volumes.tolerated',

@@ -91,7 +91,7 @@ async function open(
       files,
       random,
       locations: [...mounts.keys()].map((directory) => ({ directory, storageType: 'DISK' })),
-      reservation: { bytes: 0, percent: 0 },
+      reservation: () => ({ bytes: 0, percent: 0 }),
       permissions: 0o700,
       toleratedFailures: mounts.size - 1,
     });

@@ -34,6 +34,12 @@ export const namespaceRestrictionOptions = {
     default: 'true',
     help: 'Whether storage policies can be set and removed.',
   }),
+  satisfierMode: defineOption({
+    key: 'dfs.storage.policy.satisfier.mode',
+    type: enumSetting('none', 'external'),
+    default: 'external',
+    help: "With none, which is HDFS's default, requests to satisfy a storage policy are refused. Otherwise the leader serves them.",
+  }),
   defaultStoragePolicy: defineOption({
     key: 'dfs.storage.default.policy',
     type: enumSetting('PROVIDED', 'COLD', 'WARM', 'HOT', 'ONE_SSD', 'ALL_SSD', 'ALL_NVDIMM', 'LAZY_PERSIST'),

@@ -1,5 +1,5 @@
 import { defineOption, defineOptionalOption } from '../../option.js';
-import { listSetting, stringSetting } from '../../option-types.js';
+import { booleanSetting, listSetting, stringSetting } from '../../option-types.js';
 
 const KEY = 'hadoop.security.credential.provider.path';
 
@@ -16,6 +16,12 @@ export const credentialProviderOptions = {
     key: KEY,
     type: listSetting(),
     help: 'Credential files with the LDAP bind password, as jceks://file/PATH or localjceks://file/PATH.',
+  }),
+  clearTextFallback: defineOption({
+    key: 'hadoop.security.credential.clear-text-fallback',
+    type: booleanSetting(),
+    default: 'true',
+    help: 'Whether a password that no credential file has is taken from the settings.',
   }),
   sslServerProviders: providersOfSslFile('server'),
   sslClientProviders: providersOfSslFile('client'),
