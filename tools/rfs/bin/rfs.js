@@ -34,7 +34,9 @@ if (major < 20 || (major === 20 && minor < 19) || crc32 === undefined) {
   process.exit(1);
 }
 
-const command = (process.argv[2] ?? '').toLowerCase();
+let commandAt = 2;
+while (['--config', '--loglevel'].includes(process.argv[commandAt])) commandAt += 2;
+const command = (process.argv[commandAt] ?? '').toLowerCase();
 if (command === 'datanode') process.env.UV_THREADPOOL_SIZE ??= availableParallelism() > 2 ? '512' : '128';
 // A name directory that hangs holds up to five threads. Metrics, logins and the lookup of host names need free ones.
 if (command === 'namenode' || command === 'journalnode') process.env.UV_THREADPOOL_SIZE ??= '32';

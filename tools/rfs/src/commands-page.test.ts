@@ -10,7 +10,8 @@ const HEAD = `# Commands
 
 \`rfs COMMAND --help\` describes the options of a command, and so does \`man rfs-COMMAND\` after an installation. Commands that
 \`hdfs\` has too have its options, output and exit codes. Those for operators also have \`--json\`. All find the cluster by
-\`HADOOP_CONF_DIR\`. A name below links to its guide.
+\`HADOOP_CONF_DIR\`, or by \`rfs --config DIR COMMAND\`. \`rfs --loglevel LEVEL COMMAND\` sets the log level of a daemon. The other
+options that \`hdfs\` takes before a command, such as \`--daemon\` and \`--workers\`, are refused. A name below links to its guide.
 
 | command | what it does |
 |---|---|

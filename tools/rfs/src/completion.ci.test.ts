@@ -9,8 +9,14 @@ import { COMMANDS, FEATURES } from './program/index.js';
 const completion = await COMMANDS.completion!.load();
 const PROGRAM = fileURLToPath(new URL('../bin/rfs.js', import.meta.url));
 
-/** Stands for the cluster, which has two files. */
-const CLUSTER = `rfs() { [ "$1 $2 $3 $4" = "fs -ls -C /data/" ] && printf '%s\\n' /data/one '/data/other one'; }`;
+/** Stands for two clusters. */
+const CLUSTER = `rfs() {
+  local IFS=' '
+  case $* in
+  'fs -ls -C /data/') printf '%s\\n' /data/one '/data/other one' ;;
+  '--config /far fs -ls -C /data/') echo /data/over-there ;;
+  esac
+}`;
 
 /** What bash offers after these words, the last of which is not complete. */
 function offered(script: string, ...words: readonly string[]): string[] {
@@ -35,6 +41,11 @@ test('bash completes commands, verbs, options and paths of the cluster', async (
   assert.deepEqual(offered(out, 'rfs', 'fs', '-mkd'), ['-mkdir']);
   assert.deepEqual(offered(out, 'rfs', 'fs', '-rm', '-skip'), ['-skipTrash']);
   assert.deepEqual(offered(out, 'rfs', 'fs', '-cat', '/data/o'), ['/data/one', '/data/other one']);
+  assert.deepEqual(offered(out, 'rfs', '--c'), ['--config']);
+  assert.deepEqual(offered(out, 'rfs', '--config', '/et'), ['/etc']);
+  assert.deepEqual(offered(out, 'rfs', '--config', '/far', '--loglevel', 'WARN', 'dfsa'), ['dfsadmin']);
+  assert.deepEqual(offered(out, 'rfs', '--config', '/far', 'dfsadmin', '-saf'), ['-safemode']);
+  assert.deepEqual(offered(out, 'rfs', '--config', '/far', 'fs', '-cat', '/data/o'), ['/data/over-there']);
 });
 
 test('an unknown shell is refused with the usage, and every shell has a script', async () => {

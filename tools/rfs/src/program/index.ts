@@ -2,6 +2,7 @@ import { maxOf } from '@rfs/base/collections';
 import { findSubcommand, listSubcommands } from '@rfs/cli/commands';
 import type { CommandContext, CommandEntry, Feature } from '@rfs/cli/contract';
 import * as list from '../features.js';
+import { PROGRAM_OPTIONS_HELP, takeProgramOptions } from './program-options.js';
 
 export const FEATURES: readonly Feature[] = Object.values(list);
 
@@ -26,8 +27,13 @@ export async function dispatchCommand(
   words: readonly string[],
   outside: Omit<CommandContext, 'features'>,
 ): Promise<number> {
-  const [name, ...args] = words;
   const { terminal } = outside;
+  const options = takeProgramOptions(words, outside.workingDirectory);
+  if (typeof options === 'string') {
+    terminal.err(`rfs: ${options}\n`);
+    return 1;
+  }
+  const [name, ...args] = options.rest;
   if (name === undefined || HELP_WORDS.includes(name)) {
     terminal.out(overview());
     return 0;
@@ -42,7 +48,8 @@ export async function dispatchCommand(
   }
   try {
     const command = await entry.load();
-    const code = await command.run(args, { ...outside, features: FEATURES });
+    const environment = { ...outside.environment, ...options.variables };
+    const code = await command.run(args, { ...outside, environment, features: FEATURES });
     const isHelp = args.includes('--help') || HELP_WORDS.includes(args[0] ?? '');
     if (code === 0 && isHelp && entry.stability !== 'stable')
       terminal.out(`\nStability: ${entry.stability}. See docs/reference/stability.md.\n`);
@@ -62,10 +69,12 @@ function overview(): string {
     const members = names.filter((name) => COMMANDS[name]!.group === group);
     return `${heading}:\n${members.map((name) => `  ${name.padEnd(width)}  ${summaryWithStability(COMMANDS[name]!)}\n`).join('')}`;
   });
-  return `Usage: rfs COMMAND [OPTIONS]
+  return `Usage: rfs [--config DIR] [--loglevel LEVEL] COMMAND [OPTIONS]
 
 rfs is a distributed file system that is compatible with Apache HDFS.
 
+Options:
+${PROGRAM_OPTIONS_HELP}
 ${sections.join('\n')}
 Daemons run in the foreground. Run "rfs COMMAND --help" for the options of a command.
 A command marked as beta may change in a minor release (docs/reference/stability.md).

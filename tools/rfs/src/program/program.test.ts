@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { runCapturingOutput } from '@rfs/cli/commands/run-command.fixture';
 import { COMMANDS, dispatchCommand } from './index.js';
+import { takeProgramOptions } from './program-options.js';
 
 const PROGRAM = fileURLToPath(new URL('../../bin/rfs.js', import.meta.url));
 const rfs = (...words: readonly string[]) => runCapturingOutput({ run: dispatchCommand }, ...words);
@@ -33,6 +37,34 @@ test('the help lists each command once, in the section that hdfs has for it', as
   };
   for (const [heading, names] of Object.entries(inHdfs))
     for (const name of names) assert.equal(sections.find((each) => each.names.includes(name))?.heading, heading, name);
+});
+
+test('--config and --loglevel before the command stand for environment variables', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-program-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const property = '<property><name>dfs.blocksize</name><value>3m</value></property>';
+  writeFileSync(join(directory, 'hdfs-site.xml'), `<configuration>${property}</configuration>`);
+  const words = ['--loglevel', 'OFF', '--config', directory.slice(1), 'getconf', '-confKey', 'dfs.blocksize'];
+  assert.deepEqual(await rfs(...words), { code: 0, out: '3m\n', err: '' });
+  assert.deepEqual(takeProgramOptions(words, '/'), {
+    variables: { HADOOP_CONF_DIR: directory, RFS_LOG_LEVEL: 'silent' },
+    rest: words.slice(4),
+  });
+});
+
+test('options of hdfs that cannot be honoured are refused, and the command does not run', async () => {
+  const refusals = {
+    '--config': /^rfs: --config needs a directory/,
+    [`--config ${PROGRAM} version`]: /^rfs: Cannot find configuration directory/,
+    '--loglevel version': /^rfs: --loglevel needs one of ALL, TRACE/,
+    '--config / --daemon start version': /^rfs: --daemon is not supported: daemons run in the foreground/,
+    '--workers version': /^rfs: --workers is not supported/,
+  };
+  for (const [line, message] of Object.entries(refusals)) {
+    const { code, out, err } = await rfs(...line.split(' '));
+    assert.deepEqual({ code, out }, { code: 1, out: '' });
+    assert.match(err, message);
+  }
 });
 
 test('an unknown command suggests the nearest one', async () => {

@@ -20,7 +20,7 @@ const WITH_LOCAL_FILES = [
 ];
 
 /** Lists the entries of the directory in the word, each with its whole path. They come from the cluster. */
-const LIST = 'rfs fs -ls -C';
+const LIST = 'fs -ls -C';
 
 /** The script for bash. It also works in zsh, after `bashcompinit`. */
 export function bashCompletionScript({ summaries, options, verbs }: Completions): string {
@@ -28,24 +28,33 @@ export function bashCompletionScript({ summaries, options, verbs }: Completions)
     [...of].map(([name, words]) => `    ${name}) words="${words.join(' ')}" ;;`).join('\n');
   return `# Completion for rfs. Made by: rfs completion bash
 _rfs() {
-  local word=\${COMP_WORDS[COMP_CWORD]} words='' directory
+  local word=\${COMP_WORDS[COMP_CWORD]} words='' directory at=1
   COMPREPLY=()
-  if [ "$COMP_CWORD" -eq 1 ]; then
-    COMPREPLY=($(compgen -W '${[...summaries.keys()].join(' ')}' -- "$word"))
+  while [ "$at" -lt "$COMP_CWORD" ]; do
+    case \${COMP_WORDS[at]} in
+    --config) [ $((at + 1)) -lt "$COMP_CWORD" ] || COMPREPLY=($(compgen -d -- "$word")) ;;
+    --loglevel) ;;
+    *) break ;;
+    esac
+    at=$((at + 2))
+  done
+  [ "$at" -le "$COMP_CWORD" ] || return 0
+  if [ "$COMP_CWORD" -eq "$at" ]; then
+    COMPREPLY=($(compgen -W '--config --loglevel ${[...summaries.keys()].join(' ')}' -- "$word"))
     return
   fi
-  if [ "\${COMP_WORDS[1]}" != fs ] && [ "\${COMP_WORDS[1]}" != dfs ]; then
-    case \${COMP_WORDS[1]} in
+  if [ "\${COMP_WORDS[at]}" != fs ] && [ "\${COMP_WORDS[at]}" != dfs ]; then
+    case \${COMP_WORDS[at]} in
 ${cases(options)}
     esac
     COMPREPLY=($(compgen -W "$words" -- "$word") $(compgen -f -- "$word"))
     return
   fi
-  if [ "$COMP_CWORD" -eq 2 ]; then
+  if [ "$COMP_CWORD" -eq $((at + 1)) ]; then
     COMPREPLY=($(compgen -W '${[...verbs.keys()].join(' ')}' -- "$word"))
     return
   fi
-  case \${COMP_WORDS[2]} in
+  case \${COMP_WORDS[at + 1]} in
 ${cases(verbs)}
   esac
   case $word in
@@ -55,8 +64,8 @@ ${cases(verbs)}
     compopt -o nospace 2> /dev/null
     directory=\${word%"\${word##*/}"}
     local IFS=$'\\n'
-    COMPREPLY=($(compgen -W "$(${LIST} "\${directory:-.}" 2> /dev/null)" -- "$word"))
-    case \${COMP_WORDS[2]} in
+    COMPREPLY=($(compgen -W "$(rfs "\${COMP_WORDS[@]:1:$((at - 1))}" ${LIST} "\${directory:-.}" 2> /dev/null)" -- "$word"))
+    case \${COMP_WORDS[at + 1]} in
     ${WITH_LOCAL_FILES.join('|')}) COMPREPLY+=($(compgen -f -- "$word")) ;;
     esac
     ;;
@@ -77,12 +86,19 @@ export function fishCompletionScript({ summaries, options, verbs }: Completions)
     'function __rfs_paths',
     "  set -l directory (string replace -r '[^/]*$' '' -- (commandline -ct))",
     '  test -n "$directory"; or set directory .',
-    `  ${LIST} $directory 2> /dev/null`,
+    "  set -l config (string match -r -- ' --config +(\\S+)' (commandline -cp))[2]",
+    '  set -q config[1]; and set config --config $config',
+    `  rfs $config ${LIST} $directory 2> /dev/null`,
+    'end',
+    'function __rfs_needs_command',
+    `  not __fish_seen_subcommand_from ${[...summaries.keys()].join(' ')}`,
     'end',
     'complete -c rfs -f',
+    "complete -c rfs -n __rfs_needs_command -l config -x -a '(__fish_complete_directories)'",
+    'complete -c rfs -n __rfs_needs_command -l loglevel -x',
   ];
   for (const [name, summary] of summaries) {
-    lines.push(`complete -c rfs -n __fish_use_subcommand -a ${name} -d ${quoted(summary)}`);
+    lines.push(`complete -c rfs -n __rfs_needs_command -a ${name} -d ${quoted(summary)}`);
   }
   for (const [name, words] of options) {
     if (words.length > 0) {
