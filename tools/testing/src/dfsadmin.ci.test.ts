@@ -219,16 +219,13 @@ describe('rfs dfsadmin on a cluster', () => {
       await outputOf('-reconfig', 'datanode', ipc(0), 'start'),
       `Started reconfiguration task on node [${ipc(0)}].\n`,
     );
-    assert.match(
-      await outputOf('-reconfig', 'datanode', ipc(0), 'status'),
-      /: started at \S+ and finished at \S+\.\n$/,
-    );
+    assert.match(await outputOf('-reconfig', 'datanode', ipc(0), 'status'), /: started at .+ and finished at .+\.\n$/);
 
     assert.match(await properties('namenode', cluster.rpc), /properties:\n(\S+\n)*fs.protected.directories\n/);
     const status = () => outputOf('-reconfig', 'namenode', cluster.rpc, 'status');
     assert.equal(await status(), `Reconfiguring status for node [${cluster.rpc}]: no task was found.\n`);
     await outputOf('-reconfig', 'namenode', cluster.rpc, 'start');
-    assert.match(await status(), /: started at \S+ and finished at \S+\.\n$/);
+    assert.match(await status(), /: started at .+ and finished at .+\.\n$/);
 
     const all = await admin('-reconfig', 'datanode', 'livenodes', 'status');
     assert.match(all.out, /\nRetrieval of reconfiguration status successful on 2 nodes, failed on 0 nodes\.\n$/);

@@ -73,12 +73,12 @@ test('rfs fsck says HEALTHY, and CORRUPT with the name of the file that lost all
 
 test('rfs fsck says what is wrong with its arguments', async () => {
   const unknown = await runRfsInProcess(['fsck', '/', '-nosuch']);
-  assert.equal(unknown.code, 2);
+  assert.equal(unknown.code, 255);
   assert.match(unknown.err, /^fsck: Illegal option '-nosuch'\nUsage: rfs fsck/);
   const local = await runRfsInProcess(['fsck', 'file:///tmp']);
-  assert.equal(local.code, 2);
+  assert.equal(local.code, 255);
   assert.match(local.err, /not an HDFS file system/);
-  const nobody = await runRfsInProcess(['fsck', '-D', 'dfs.namenode.http-address=127.0.0.1:1', 'hdfs://127.0.0.1:1/']);
+  const nobody = await runRfsInProcess(['fsck', '-D', 'ipc.client.connect.max.retries=0', 'hdfs://127.0.0.1:1/']);
   assert.equal(nobody.code, 255);
-  assert.match(nobody.err, /fsck: no response from 127\.0\.0\.1:1.*Run "rfs doctor" to find the cause/);
+  assert.match(nobody.err, /^FileSystem is inaccessible due to:\n.*127\.0\.0\.1:1.*Run "rfs doctor" to find the cause/);
 });

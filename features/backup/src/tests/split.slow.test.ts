@@ -74,8 +74,8 @@ test('a backup that is restored on every member gives one group, which survives 
   await untilAllVote();
   await rfs('dfsadmin -safemode forceExit');
   await rfs('fs -mkdir /newest');
-  const active = /^(\S+) +active/m.exec(await rfs('haadmin -getAllServiceState'))?.[1];
-  await namenodes[addresses.indexOf(active ?? '')]!.end('SIGKILL');
+  const port = /(:\d+) +active/.exec(await rfs('haadmin -getAllServiceState'))?.[1];
+  await namenodes[addresses.findIndex((address) => address.endsWith(port!))]!.end('SIGKILL');
   await rfs('fs -mkdir /after-failover');
   assert.equal(await rfs('fs -ls -C /'), '/after-failover\n/newest\n/old\n');
 });

@@ -1,59 +1,70 @@
-import { formatAddress } from '@rfs/base/address';
-import { type Address, defineOption, hadoopDefault, types } from '@rfs/base/config';
-import { defaultFsAuthority, internalNameservices, namenodesOf } from '@rfs/client/namenodes';
-import type { Command, CommandContext } from '../contract/index.js';
-import { type ClientConfig, clientConfig, type GenericOptions, takeGenericOptions } from '../hadoop/index.js';
+import { DEFAULT_RPC_PORT, formatAddress, hdfsAuthority, parseAddress } from '@rfs/base/address';
+import {
+  type Address,
+  type Config,
+  clientOptions,
+  defineOption,
+  hadoopDefault,
+  type OptionTable,
+  types,
+} from '@rfs/base/config';
+import { internalNameservices } from '@rfs/client/namenodes';
+import type { Command } from '../contract/index.js';
+import { clientConfig, takeGenericOptions } from '../hadoop/index.js';
 import { reportCommandError, UsageError } from '../options/index.js';
+import { EXIT_REFUSED } from './dfsadmin/subcommand.js';
+import { javaHostNameOf } from './dfsadmin/text/host-names.js';
 
-/** The exit code of Hadoop's tools after a refusal or for wrong arguments: -1. */
-const EXIT_REFUSED = 255;
+const SERVICE_RPC_KEY = 'dfs.namenode.servicerpc-address';
+const RPC_KEY = clientOptions.namenodeRpcAddress.key;
 
 interface Subcommand {
   readonly usage: string;
   readonly help: string;
   /** Returns the lines of the response. Throws UsageError when there is none. */
-  lines(config: ClientConfig): readonly string[];
+  lines(config: Config): Promise<readonly string[]>;
 }
 
 const SUBCOMMANDS: readonly Subcommand[] = [
   {
     usage: '-namenodes',
     help: 'gets list of namenodes in the cluster.',
-    lines: ({ config }) => [
-      namenodes({ config })
-        .map(({ host }) => host)
-        .join(' '),
-    ],
+    lines: (config) => hostsLine(namenodeAddresses(config)),
   },
-  { usage: '-secondaryNameNodes', help: 'prints an empty list: rfs does not use these nodes.', lines: () => [''] },
-  { usage: '-backupNodes', help: 'prints an empty list: rfs does not use these nodes.', lines: () => [''] },
+  {
+    usage: '-secondaryNameNodes',
+    help: 'gets list of secondary namenodes in the configuration. rfs does not use them.',
+    lines: (config) => hostsLine(helperAddresses(config, 'secondary namenode', 'dfs.namenode.secondary.http-address')),
+  },
+  {
+    usage: '-backupNodes',
+    help: 'gets list of backup nodes in the configuration. rfs does not use them.',
+    lines: (config) => hostsLine(helperAddresses(config, 'backup node', 'dfs.namenode.backup.address')),
+  },
   {
     usage: '-journalNodes',
     help: 'gets list of journal nodes in the cluster, as dfs.namenode.shared.edits.dir names them.',
-    lines: ({ config }) => {
-      const listed = /^qjournal:\/\/([^/]+)/.exec(config.raw('dfs.namenode.shared.edits.dir') ?? '')?.[1] ?? '';
-      const hosts = listed.split(/[;,]/).map((each) => each.trim().replace(/:\d+$/, ''));
-      return [[...new Set(hosts)].join(' ')];
-    },
+    lines: async (config) => [[...new Set(await hostNamesOf(journalNodeAddresses(config)))].join(' ')],
   },
   {
     usage: '-includeFile',
     help: 'gets the include file path that defines the datanodes that can join the cluster.',
-    lines: (config) => [valueIn(config, 'dfs.hosts')],
+    lines: async (config) => [requireValue(config, 'dfs.hosts')],
   },
   {
     usage: '-excludeFile',
     help: 'gets the exclude file path that defines the datanodes that need to decommissioned.',
-    lines: (config) => [valueIn(config, 'dfs.hosts.exclude')],
+    lines: async (config) => [requireValue(config, 'dfs.hosts.exclude')],
   },
   {
     usage: '-nnRpcAddresses',
     help: 'gets the namenode rpc addresses',
-    lines: ({ config }) => {
-      const found = namenodes({ config });
-      if (found.length === 0) throw new UsageError('Did not get namenode service rpc addresses.');
-      return found.map(formatAddress);
-    },
+    lines: (config) =>
+      Promise.all(
+        namenodeAddresses(config).map(async ({ host, port }) =>
+          formatAddress({ host: await javaHostNameOf(host), port }),
+        ),
+      ),
   },
 ];
 
@@ -76,48 +87,97 @@ export const getconfCommand: Command = {
         terminal.err(usage());
         return EXIT_REFUSED;
       }
-      const lines =
-        subcommand === undefined ? keyOf(words, generic, context) : about(subcommand, words, generic, context);
+      if (!isKey && words.length > 0) throw new UsageError(`Did not expect argument: ${words[0]}`);
+      const fs =
+        generic.fs === undefined ? {} : { [clientOptions.defaultFs.key]: clientConfig(generic, context).defaultFs };
+      const load = (more?: OptionTable): Config =>
+        clientConfig({ ...generic, properties: { ...fs, ...generic.properties } }, context, more).config;
+      const lines = subcommand === undefined ? [valueOfKey(words, load)] : await subcommand.lines(load());
       const json = generic.json || args.includes('--json');
       terminal.out(json ? `${JSON.stringify(lines)}\n` : lines.map((line) => `${line}\n`).join(''));
       return 0;
     } catch (error) {
-      if (!(error instanceof UsageError)) return reportCommandError('getconf', error, terminal);
-      terminal.err(`${error.message}\n`);
+      if (error instanceof UsageError) terminal.err(`${error.message}\n`);
+      else reportCommandError('getconf', error, terminal);
       return EXIT_REFUSED;
     }
   },
 };
 
-function about(subcommand: Subcommand, words: readonly string[], generic: GenericOptions, context: CommandContext) {
-  if (words.length > 0) throw new UsageError(`Did not expect argument: ${words[0]}`);
-  return subcommand.lines(clientConfig(generic, context));
-}
-
 /** The value of any key, from the user's files or else from HDFS's default files. */
-function keyOf(words: readonly string[], generic: GenericOptions, context: CommandContext): readonly string[] {
+function valueOfKey(words: readonly string[], load: (more?: OptionTable) => Config): string {
   const [key = ''] = words;
   if (words.length !== 1) throw new UsageError(`usage: ${CONF_KEY} [key]`);
-  const own = clientConfig(generic, context);
+  const own = load();
   const text = hadoopDefault(key);
-  if (own.config.raw(key) !== undefined || text?.includes('${') !== true) return [valueIn(own, key, text)];
+  if (own.raw(key) !== undefined || text?.includes('${') !== true) return requireValue(own, key);
   // Reading it as a setting replaces the variables in it.
-  const option = defineOption({ key, type: types.stringSetting(), default: text, help: '' });
-  return [valueIn(clientConfig(generic, context, { option }), key)];
+  return requireValue(
+    load({ option: defineOption({ key, type: types.stringSetting(), default: text, help: '' }) }),
+    key,
+  );
 }
 
-function valueIn({ config }: ClientConfig, key: string, otherwise?: string): string {
-  const value = config.raw(key) ?? otherwise;
+function findValue(config: Config, key: string): string | undefined {
+  return (config.raw(key) ?? (hadoopDefault(key) || undefined))?.trim();
+}
+
+function requireValue(config: Config, key: string): string {
+  const value = findValue(config, key);
   if (value === undefined) throw new UsageError(`Configuration ${key} is missing.`);
-  return value.trim();
+  return value;
 }
 
-/** The namenodes of this cluster's nameservices, or the one of the default filesystem. */
-function namenodes({ config }: Pick<ClientConfig, 'config'>): Address[] {
+/** The suffixes of the keys for each namenode of these nameservices, such as ".ns1.nn1". Only "" if there are none. */
+function namenodeSuffixes(config: Config, nameservices: readonly string[]): string[] {
+  if (nameservices.length === 0) return [''];
+  return nameservices.flatMap(
+    (name) => config.suffixed(clientOptions.namenodeIds, name)?.map((id) => `.${name}.${id}`) ?? `.${name}`,
+  );
+}
+
+function addressesIn(texts: readonly (string | undefined)[]): Address[] {
+  return texts.flatMap((text) => (text ? (parseAddress(text, DEFAULT_RPC_PORT) ?? []) : []));
+}
+
+/** The service addresses of this cluster's namenodes (DFSUtil.getNNServiceRpcAddressesForCluster). */
+function namenodeAddresses(config: Config): Address[] {
   const nameservices = internalNameservices(config);
-  const own = defaultFsAuthority(config);
-  const named = nameservices.length > 0 ? nameservices : own === '' ? [] : [own];
-  return named.flatMap((nameservice) => namenodesOf(nameservice, config));
+  const inDefaultFs = hdfsAuthority(config.get(clientOptions.defaultFs));
+  const found = addressesIn(
+    namenodeSuffixes(config, nameservices).map(
+      (suffix) => findValue(config, SERVICE_RPC_KEY + suffix) || findValue(config, RPC_KEY + suffix) || inDefaultFs,
+    ),
+  );
+  if (found.length > 0) return found;
+  const list = `[${nameservices.join(', ')}]`;
+  throw new UsageError(
+    `Incorrect configuration: namenode address ${SERVICE_RPC_KEY}.${list} or ${RPC_KEY}.${list} is not configured.`,
+  );
+}
+
+/** The addresses of Apache's secondary namenodes or backup nodes (DFSUtilClient.getAddresses). */
+function helperAddresses(config: Config, kind: string, key: string): Address[] {
+  const suffixes = namenodeSuffixes(config, config.get(clientOptions.nameservices) ?? []);
+  const found = addressesIn(suffixes.map((suffix) => findValue(config, key + suffix)));
+  if (found.length === 0) throw new UsageError(`Incorrect configuration: ${kind} address ${key} is not configured.`);
+  return found;
+}
+
+/** DFSUtil.getJournalNodeAddresses. The most general key that is set counts. */
+function journalNodeAddresses(config: Config): Address[] {
+  const uriAt = (suffix: string) => findValue(config, `dfs.namenode.shared.edits.dir${suffix}`);
+  const ofNameservice = (name: string) => uriAt(`.${name}`) ?? namenodeSuffixes(config, [name]).map(uriAt);
+  const uris = [uriAt('') ?? config.get(clientOptions.nameservices)?.flatMap(ofNameservice)].flat();
+  return addressesIn(uris.flatMap((uri) => /^qjournal:\/\/([^/]+)/.exec(uri ?? '')?.[1]?.split(/\s*[;,]\s*/) ?? []));
+}
+
+function hostNamesOf(addresses: readonly Address[]): Promise<string[]> {
+  return Promise.all(addresses.map(({ host }) => javaHostNameOf(host)));
+}
+
+async function hostsLine(addresses: readonly Address[]): Promise<string[]> {
+  return [(await hostNamesOf(addresses)).join(' ')];
 }
 
 function usage(): string {

@@ -169,7 +169,7 @@ replace_datanode() {
     start datanode ours "$work/dn3" datanode
     eventually has_datanodes 3
     # The new leader needs new block reports, which Apache's datanodes do not send by themselves.
-    must "$rfs" haadmin -failover nn1 nn2
+    must "$rfs" haadmin -transfer nn2
     sed -nE 's/.*dfs.datanode.address<.*:([0-9]+)<.*/127.0.0.1:\1/p' dn1/hdfs-site.xml > excluded
     must client dfsadmin -refreshNodes
     eventually is_decommissioned

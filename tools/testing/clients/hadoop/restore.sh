@@ -45,4 +45,4 @@ refused "fsck deletes the lost file" "/gone: MISSING" "$rfs" fsck / -delete
 "$rfs" dfsadmin -purgeDeleted /
 stop_cluster
 up
-same "$("$rfs" dfsadmin -safemode get)" "Safe mode is OFF" "the next start leaves safe mode"
+same "$("$rfs" dfsadmin -safemode get | grep -c '^Safe mode is OFF in ')" 3 "the next start leaves safe mode"

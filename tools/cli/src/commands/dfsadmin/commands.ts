@@ -88,11 +88,14 @@ const BY_NAME: ReadonlyMap<string, DfsAdminSubcommand> = new Map(
   COMMANDS.map((command) => [command.usage.split(' ', 1)[0]!, command]),
 );
 
+/** DFSAdmin ignores the case of these names only. */
+const CASE_INSENSITIVE = ['-allowSnapshot', '-disallowSnapshot', '-provisionSnapshotTrash'];
+
 const HEAD = 'Usage: rfs dfsadmin [-fs hdfs://host:port] [--conf directory] [-D name=value] [--json] COMMAND\n';
 
 /** The command with this name, which includes its dash. */
 export function findDfsAdminSubcommand(name: string): DfsAdminSubcommand | undefined {
-  return BY_NAME.get(name);
+  return BY_NAME.get(CASE_INSENSITIVE.find((each) => each.toLowerCase() === name.toLowerCase()) ?? name);
 }
 
 /** The help text for all commands, or for one. */

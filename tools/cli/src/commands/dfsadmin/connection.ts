@@ -33,22 +33,15 @@ export interface NamenodeEndpoint {
 
 type DatanodeMethods = typeof protocols.clientDatanode.methods;
 
-/** The cluster that the configuration or `-fs` names, with the calls of an operator. */
+/**
+ * The cluster that the configuration or `-fs` names, with the calls of an operator. If the default filesystem is not
+ * HDFS, whatever needs it throws UsageError. Paths with a scheme, and the addresses of daemons, work without it.
+ */
 export class DfsAdminClient {
-  /** All namenodes as a group. Calls go to the active one. */
-  readonly namenodes: NamenodeGroup;
-  /** The individual namenodes. */
-  readonly members: readonly NamenodeEndpoint[];
-  /** False when the filesystem is given by the address of one namenode (`HAUtilClient.isLogicalUri`). */
-  readonly isNameservice: boolean;
   readonly config: Config;
-  /** The URI of the filesystem, such as hdfs://host:port. */
-  readonly uri: string;
-  /** For the HTTP ports of the namenodes. */
-  readonly web: NamenodeHttpContext;
   /** The absolute path of a local file that the user has typed. */
   readonly localPath: (word: string) => string;
-  private readonly authority: string;
+  private readonly defaultFs: string;
   private readonly user: string;
   private readonly credentials: Credentials;
   private readonly settings: ClientSettings;
@@ -57,18 +50,15 @@ export class DfsAdminClient {
   private readonly environment: FsShellEnvironment;
   private readonly groups = new Map<string, NamenodeGroup>();
   private readonly open: { close(): void }[] = [];
+  private http: HttpClient | undefined;
 
   /** Throws UsageError and ConfigError. It does not connect yet. */
   constructor(generic: GenericOptions, context: CommandContext) {
     const found = clientConfig(generic, context);
     const { config, user, credentials, defaultFs } = found;
-    const authority = hdfsAuthority(defaultFs);
-    if (authority === undefined) throw new UsageError(`FileSystem ${defaultFs} is not an HDFS file system`);
-    this.web = { authority, http: new HttpClient({ authority, config, user, credentials }) };
     this.localPath = (word) => resolve(context.workingDirectory, word);
     this.config = config;
-    this.uri = `hdfs://${authority}`;
-    this.authority = authority;
+    this.defaultFs = defaultFs;
     this.user = user;
     this.credentials = credentials;
     this.settings = clientSettings(config);
@@ -80,13 +70,42 @@ export class DfsAdminClient {
       printNotice: this.printNotice,
     });
     this.open.push(this.environment);
-    this.namenodes = this.group(authority, namenodesOf(authority, config));
-    this.groups.set(authority, this.namenodes);
-    this.isNameservice = isNameservice(authority, config);
-    this.members = namenodesOf(authority, config).map((address) => ({
+  }
+
+  /** All namenodes as a group. Calls go to the active one. */
+  get namenodes(): NamenodeGroup {
+    return this.namenodesOf(this.authority);
+  }
+
+  /** The individual namenodes. */
+  get members(): readonly NamenodeEndpoint[] {
+    return namenodesOf(this.authority, this.config).map((address) => ({
       address,
-      calls: this.isNameservice ? this.group(authority, [address]) : this.namenodes,
+      calls: this.isNameservice ? this.group(this.authority, [address]) : this.namenodes,
     }));
+  }
+
+  /** False when the filesystem is given by the address of one namenode (`HAUtilClient.isLogicalUri`). */
+  get isNameservice(): boolean {
+    return isNameservice(this.authority, this.config);
+  }
+
+  /** The URI of the filesystem, such as hdfs://host:port. */
+  get uri(): string {
+    return `hdfs://${this.authority}`;
+  }
+
+  /** For the HTTP ports of the namenodes. */
+  get web(): NamenodeHttpContext {
+    const { authority, config, user, credentials } = this;
+    this.http ??= new HttpClient({ authority, config, user, credentials });
+    return { authority, http: this.http };
+  }
+
+  private get authority(): string {
+    const authority = hdfsAuthority(this.defaultFs);
+    if (authority === undefined) throw new UsageError(`FileSystem ${this.defaultFs} is not an HDFS file system`);
+    return authority;
   }
 
   /** The filesystems for paths on the command line. */
@@ -108,7 +127,7 @@ export class DfsAdminClient {
     const { scheme = 'hdfs', authority, path } = parsePathUri(word);
     if (scheme !== 'hdfs') throw new UsageError(`FileSystem ${scheme}:/// is not an HDFS file system`);
     const calls = authority ? this.namenodesOf(authority) : this.namenodes;
-    return { path: toAbsolutePath(path, `/user/${this.user}`), calls };
+    return { path: toAbsolutePath(path, `${this.settings.homePrefix}/${this.user}`), calls };
   }
 
   /** The connector for moving the data below a path that the user has typed. Throws UsageError. */

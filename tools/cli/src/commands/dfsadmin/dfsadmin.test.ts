@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import { MAX_LONG, MAX_QUOTA } from '@rfs/base/bytes';
 import { type DatanodeInfoProto, DatanodeInfoProto_AdminState, StorageTypeProto } from '@rfs/protocol/messages';
 import { UsageError } from '../../options/index.js';
+import { formatJavaDate } from '../../text/index.js';
 import { runCapturingOutput } from '../run-command.fixture.js';
 import { formatVolumeReport } from './datanode-commands.js';
 import { dfsadminCommand } from './index.js';
@@ -79,7 +80,7 @@ describe('argument parsing', () => {
 describe('output formatting', () => {
   test('the reconfiguration status is formatted as text', () => {
     assert.equal(formatReconfigStatus({ startTime: 0, changes: [] }), 'no task was found.\n');
-    const started = 'started at 1970-01-01T00:00:01.000Z and';
+    const started = `started at ${formatJavaDate(1000)} and`;
     assert.equal(formatReconfigStatus({ startTime: 1000, changes: [] }), `${started} is still running.\n`);
     const changes = [
       { name: 'a', oldValue: '1', newValue: '2' },
@@ -87,7 +88,7 @@ describe('output formatting', () => {
     ];
     assert.equal(
       formatReconfigStatus({ startTime: 1000, endTime: 2000, changes }),
-      `${started} finished at 1970-01-01T00:00:02.000Z.\n` +
+      `${started} finished at ${formatJavaDate(2000)}.\n` +
         'SUCCESS: Changed property a\n\tFrom: "1"\n\tTo: "2"\n' +
         'FAILED: Change property b\n\tFrom: "3"\n\tTo: ""\n\tError: no.\n',
     );
@@ -177,7 +178,7 @@ describe('errors that need no cluster', () => {
     [['-shutdownDatanode', 'a:1', 'now'], 255, /^Usage: rfs dfsadmin \[-shutdownDatanode /],
     [['-upgrade', 'bogus'], 255, /^Usage: rfs dfsadmin \[-upgrade /],
     [['-fs', 'file:///', '-rollEdits'], 255, /^rollEdits: FileSystem file:\/\/\/ is not an HDFS file system\nUsage: /],
-    [['-D', 'x', '-rollEdits'], 2, /^dfsadmin: -D x: expected name=value\n$/],
+    [['-D', 'x', '-rollEdits'], 255, /^dfsadmin: -D x: expected name=value\n$/],
   ];
   for (const [args, code, err] of refusals) {
     test(args.join(' ') || 'no arguments', async () => {

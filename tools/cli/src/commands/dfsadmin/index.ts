@@ -49,8 +49,8 @@ function explain(name: string, command: DfsAdminSubcommand | undefined, error: u
     terminal.err(`${problem}${dfsAdminUsageOf(command)}`);
     return EXIT_REFUSED;
   }
-  if (!isExpectedShellError(error)) return reportCommandError('dfsadmin', error, terminal);
-  terminal.err(`${name.slice(1)}: ${errorMessageOf(error)}\n`);
+  if (isExpectedShellError(error)) terminal.err(`${name.slice(1)}: ${errorMessageOf(error)}\n`);
+  else reportCommandError('dfsadmin', error, terminal);
   return EXIT_REFUSED;
 }
 

@@ -1,6 +1,8 @@
 import type { Config } from '@rfs/base/config';
-import { callEachNamenode } from './every-namenode.js';
+import { FailureError } from '@rfs/base/failure';
+import { callEachNamenode, forEachNamenode } from './every-namenode.js';
 import { DfsAdminArgumentError, type DfsAdminSubcommand, EXIT_REFUSED, printJsonOrText } from './subcommand.js';
+import { isUnreached } from './text/java-exception.js';
 
 /** Defaults of dfs.namenode.missing.checkpoint.periods.before.shutdown, and of the settings that it multiplies. */
 const CHECKPOINT_SECONDS = 3600;
@@ -60,20 +62,22 @@ export const metasaveSubcommand: DfsAdminSubcommand = {
   usage: '-metasave filename',
   help: "Writes the namenode's lists of under-replicated, pending-deletion and missing blocks to a file in its log directory.",
   arity: [1, 1],
-  async run([filename = ''], admin, terminal) {
-    const created = `Created metasave file ${filename} in the log directory of namenode`;
-    if (!admin.isNameservice) {
-      await admin.namenodes.call('metaSave', { filename });
-      terminal.out(`${created} ${admin.uri}\n`);
-      return 0;
-    }
-    return callEachNamenode(admin, terminal, {
-      refused: `${created} failed`,
-      link: ' ',
-      work: async ({ calls }) => {
+  run([filename = ''], admin, terminal) {
+    return forEachNamenode(admin, async ({ calls }, name) => {
+      const created = `Created metasave file ${filename} in the log directory of namenode ${name ?? admin.uri}`;
+      try {
         await calls.call('metaSave', { filename });
-        return created;
-      },
+        terminal.out(`${created}\n`);
+      } catch (error) {
+        if (name === undefined || !(error instanceof FailureError)) throw error;
+        if (isUnreached(error)) {
+          terminal.err(`${created} failed\n`);
+          return error;
+        }
+        if (error.failure.code !== 'StandbyException') throw error;
+        terminal.out('Skip Standby NameNode, since it cannot perform metasave operation\n');
+      }
+      return undefined;
     });
   },
 };

@@ -16,7 +16,7 @@ export const listOpenFilesSubcommand: DfsAdminSubcommand = {
   usage: '-listOpenFiles [-blockingDecommission] [-path <path>]',
   help: 'Lists the files that are being written, and their clients. With -path, only those whose path starts with it.',
   arity: [0, 3],
-  async run(given, admin, terminal, json) {
+  async run(given, { namenodes, systems }, terminal, json) {
     const args = [...given];
     const blocking = popFlag(args, '-blockingDecommission');
     const under = popOptionValue(args, '-path')?.trim() || '/';
@@ -24,7 +24,7 @@ export const listOpenFilesSubcommand: DfsAdminSubcommand = {
     const files: OpenFile[] = [];
     if (!json) terminal.out(OPEN_FILES_HEADER);
     try {
-      for await (const page of pages(admin, types, under)) {
+      for await (const page of pages({ namenodes, systems }, types, under)) {
         if (json) {
           pushAll(
             files,
@@ -45,7 +45,7 @@ export const listOpenFilesSubcommand: DfsAdminSubcommand = {
 };
 
 async function* pages(
-  { namenodes, systems }: DfsAdminClient,
+  { namenodes, systems }: Pick<DfsAdminClient, 'namenodes' | 'systems'>,
   types: OpenFilesTypeProto[],
   under: string,
 ): AsyncGenerator<OpenFilesBatchResponseProto[]> {

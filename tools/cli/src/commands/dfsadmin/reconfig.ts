@@ -2,6 +2,7 @@ import { FailureError } from '@rfs/base/failure';
 import { DatanodeReportTypeProto, type GetReconfigurationStatusResponseProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import type { Terminal } from '../../terminal/index.js';
+import { formatJavaDate } from '../../text/index.js';
 import type { DfsAdminClient } from './connection.js';
 import { type DfsAdminSubcommand, EXIT_REFUSED } from './subcommand.js';
 import { parseHostAndPort } from './text/args.js';
@@ -60,15 +61,16 @@ export const reconfigSubcommand: DfsAdminSubcommand = {
       terminal.err(`Unknown operation: ${word}\n`);
       return EXIT_REFUSED;
     }
+    const isBulk = address === 'livenodes' && operation.inBulk !== '';
+    if (isBulk && type !== 'datanode') {
+      terminal.err('Only datanode type supports reconfiguration in bulk.\n');
+      return 1;
+    }
     if (type !== 'namenode' && type !== 'datanode') {
       terminal.err(`Node type ${type} does not support reconfiguration.\n`);
       return 1;
     }
-    if (address !== 'livenodes' || operation.inBulk === '') return one(operation, admin, type, address, terminal);
-    if (type === 'namenode') {
-      terminal.err('Only datanode type supports reconfiguration in bulk.\n');
-      return 1;
-    }
+    if (!isBulk) return one(operation, admin, type, address, terminal);
     const { di } = await admin.namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
     const codes = await Promise.all(
       di.map(({ id }) => one(operation, admin, type, `${id.ipAddr}:${id.ipcPort}`, terminal)),
@@ -96,10 +98,10 @@ async function one(
   }
 }
 
-/** `DFSAdmin.getReconfigurationStatus`, but with dates in ISO format. */
+/** The status in the format of `DFSAdmin.getReconfigurationStatus`. */
 export function formatReconfigStatus({ startTime, endTime, changes }: GetReconfigurationStatusResponseProto): string {
   if (startTime <= 0) return 'no task was found.\n';
-  const started = `started at ${new Date(startTime).toISOString()}`;
+  const started = `started at ${formatJavaDate(startTime)}`;
   if (!endTime) return `${started} and is still running.\n`;
   const lines = changes.map(({ name, oldValue, newValue, errorMessage }) => {
     const change = `\tFrom: "${oldValue}"\n\tTo: "${newValue ?? ''}"\n`;
@@ -107,5 +109,5 @@ export function formatReconfigStatus({ startTime, endTime, changes }: GetReconfi
       ? `SUCCESS: Changed property ${name}\n${change}`
       : `FAILED: Change property ${name}\n${change}\tError: ${errorMessage}.\n`;
   });
-  return `${started} and finished at ${new Date(endTime).toISOString()}.\n${lines.join('')}`;
+  return `${started} and finished at ${formatJavaDate(endTime)}.\n${lines.join('')}`;
 }

@@ -68,10 +68,11 @@ export const genericRefreshSubcommand: DfsAdminSubcommand = {
   help: 'Refreshes a resource that a plug-in of an Apache daemon has registered under this name. rfs has no plug-ins.',
   arity: [2, Number.POSITIVE_INFINITY],
   async run([address = '', identifier = '', ...args], admin, terminal) {
+    const server = parseHostAndPort(address);
     let output = 'Failed to get response.\n\n';
     let code = EXIT_REFUSED;
     try {
-      const { responses } = await admin.callServer(protocols.genericRefresh, parseHostAndPort(address), 'refresh', {
+      const { responses } = await admin.callServer(protocols.genericRefresh, server, 'refresh', {
         identifier,
         args,
       });

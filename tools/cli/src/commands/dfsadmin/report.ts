@@ -32,7 +32,11 @@ interface Facts {
   readonly replicated?: GetFsReplicatedBlockStatsResponseProto;
   readonly erasureCoded?: GetFsECBlockGroupStatsResponseProto;
   readonly problem?: string;
-  readonly datanodes: readonly { readonly title: string; readonly nodes: readonly DatanodeInfoProto[] }[];
+}
+
+interface DatanodeList {
+  readonly title: string;
+  readonly nodes: readonly DatanodeInfoProto[];
 }
 
 /** The space of the filesystem and the state of its datanodes, in HDFS's format (`DFSAdmin.report`). */
@@ -46,19 +50,17 @@ export const dfsAdminReportSubcommand: DfsAdminSubcommand = {
       throw new UsageError(`${unknown} is not one of ${LISTS.map(({ word }) => word).join(', ')}`);
     }
     const requested = LISTS.filter(({ word }) => args.some((each) => each.toLowerCase() === word));
-    const facts = await collect(namenodes, requested.length === 0 ? LISTS : requested);
-    return printJsonOrText(
-      terminal,
-      json,
-      facts,
-      json ? '' : summaryText(facts) + (await listsText(facts, requested.length > 0)),
-    );
+    const summary = await fetchSummary(namenodes);
+    // Any user may see the summary, but only a superuser the datanodes.
+    if (!json) terminal.out(summaryText(summary));
+    const datanodes = await fetchLists(namenodes, requested.length === 0 ? LISTS : requested);
+    const text = json ? '' : await listsText(datanodes, requested.length > 0);
+    return printJsonOrText(terminal, json, { ...summary, datanodes }, text);
   },
 };
 
-async function collect(namenodes: NamenodeGroup, lists: readonly (typeof LISTS)[number][]): Promise<Facts> {
-  const { result: safeMode } = await namenodes.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_GET });
-  const datanodes: { title: string; nodes: readonly DatanodeInfoProto[] }[] = [];
+async function fetchLists(namenodes: NamenodeGroup, lists: readonly (typeof LISTS)[number][]): Promise<DatanodeList[]> {
+  const datanodes: DatanodeList[] = [];
   for (const { title, kind } of lists) {
     const nodes =
       kind === undefined
@@ -66,7 +68,12 @@ async function collect(namenodes: NamenodeGroup, lists: readonly (typeof LISTS)[
         : (await namenodes.call('getDatanodeReport', { type: kind })).di;
     datanodes.push({ title, nodes });
   }
-  const facts = { stats: await namenodes.call('getFsStats', {}), safeMode, datanodes };
+  return datanodes;
+}
+
+async function fetchSummary(namenodes: NamenodeGroup): Promise<Facts> {
+  const { result: safeMode } = await namenodes.call('setSafeMode', { action: SafeModeActionProto.SAFEMODE_GET });
+  const facts = { stats: await namenodes.call('getFsStats', {}), safeMode };
   const replicated = await namenodes.attempt('getFsReplicatedBlockStats', {});
   if (isFailure(replicated) && hasSubcode(replicated, 'UNREACHABLE_NAMESERVICE'))
     return { ...facts, problem: replicated.message };
@@ -79,9 +86,10 @@ async function collect(namenodes: NamenodeGroup, lists: readonly (typeof LISTS)[
 
 function futureWarning(lengthBytes: number): string {
   return (
-    '\n' +
-    `WARNING: datanodes have ${lengthBytes} byte(s) of blocks with generation stamps in future. Restart the ` +
-    'namenode with the correct name directory, or delete the blocks with -safemode forceExit.\n'
+    '\nWARNING: \nName node has detected blocks with generation stamps in future.\n' +
+    `Forcing exit from safemode will cause ${lengthBytes} byte(s) to be deleted.\n` +
+    'If you are sure that the NameNode was started with the correct metadata files then you may proceed with ' +
+    "'-safemode forceExit'\n"
   );
 }
 
@@ -90,7 +98,7 @@ function summaryText(facts: Facts): string {
   const present = stats.used + stats.remaining;
   const lines = [
     ...(safeMode ? ['Safe mode is ON'] : []),
-    ...(replicated?.blocks_in_future ? [futureWarning(replicated.blocks_in_future)] : []),
+    ...(safeMode && replicated?.blocks_in_future ? [futureWarning(replicated.blocks_in_future)] : []),
     `Configured Capacity: ${formatBytesWithUnit(stats.capacity)}`,
     `Present Capacity: ${formatBytesWithUnit(present)}`,
     `DFS Remaining: ${formatBytesWithUnit(stats.remaining)}`,
@@ -138,7 +146,7 @@ function blockLines({ replicated, erasureCoded, problem }: Facts): string[] {
 }
 
 /** Empty lists are only shown if the user has asked for them. */
-async function listsText({ datanodes }: Facts, requested: boolean): Promise<string> {
+async function listsText(datanodes: readonly DatanodeList[], requested: boolean): Promise<string> {
   const nameOf = await lookUpHostNames(datanodes.flatMap(({ nodes }) => nodes));
   let text = '';
   for (const { title, nodes } of datanodes) {

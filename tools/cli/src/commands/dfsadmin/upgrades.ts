@@ -12,8 +12,8 @@ export const rollingUpgradeSubcommand: DfsAdminSubcommand = {
   usage: '-rollingUpgrade [<query|prepare|finalize>]',
   help: 'No preparation or finalization is needed: install the newer version on one node at a time.',
   arity: [0, 1],
-  async run([word = 'query'], { namenodes }, terminal, json) {
-    const name = word.toUpperCase();
+  async run([word = ''], { namenodes }, terminal, json) {
+    const name = word.toUpperCase() || 'QUERY';
     const action = ACTIONS[name];
     if (action === undefined) throw new UsageError(`Failed to convert "${word}" to RollingUpgradeAction`);
     if (!json) terminal.out(`${name} rolling upgrade ...\n`);

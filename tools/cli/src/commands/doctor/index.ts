@@ -73,7 +73,7 @@ export const doctorCommand = createCommand('rfs doctor', async (args, context) =
     report(await checkMachine(config, systemClock));
     if (credentials.certificate) report(checkCertificate(credentials.certificate, systemClock.nowMs()));
     report(await checkKerberos(clientConfig(generic, context), namenodesOf(authority, config)));
-    const groupAt = (rpc?: string) => new RaftGroupAdminClient(generic, context, rpc);
+    const groupAt = (rpc = authority) => new RaftGroupAdminClient(client, rpc);
     const checkWrites = async () => {
       const namenodes = groups.answering.flatMap((rpc) => parseAddress(rpc) ?? []);
       const changes = await probeNamespaceWrites(namenodes, client, systemClock);

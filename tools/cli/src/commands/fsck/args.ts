@@ -49,7 +49,8 @@ export function parseFsckArgs(args: readonly string[]): FsckArgs {
       const names: string[] = [];
       while (args[at + 1]?.startsWith('-') === false) names.push(args[++at] as string);
       if (names.length === 0) throw new UsageError('-blockId needs the names of blocks, such as blk_1073741825');
-      parameters.push(['blockId', names.join(' ')]);
+      // The space at the end is in DFSck's URL too, which is printed.
+      parameters.push(['blockId', `${names.join(' ')} `]);
     } else if (word.startsWith('-')) throw new UsageError(`Illegal option '${word}'\n${FSCK_USAGE}`);
     else if (path === undefined) path = word;
     else throw new UsageError(`can only operate on one path at a time '${word}'\n${FSCK_USAGE}`);
@@ -96,6 +97,7 @@ export const FSCK_USAGE = `Usage: rfs fsck [-fs hdfs://host:port] [--conf direct
   --json                       print the result as one JSON object
 
 The exit code is 0 when the file system under PATH is HEALTHY, and 1 when it is CORRUPT or PATH does not exist.
+It is 255 when the check could not be done.
 It is 6 when it is STALE: a block has replicas only on datanodes that do not respond, but are not yet declared dead,
 or that are still verifying their replicas after a restart.
 

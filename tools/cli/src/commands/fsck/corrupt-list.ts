@@ -28,7 +28,9 @@ export async function listCorruptBlocks(
     }
     const next = /\nCookie:\t(\d+)/.exec(text)?.[1];
     if (next === undefined && !text.trimEnd().endsWith('does not exist')) {
-      terminal.err(text);
+      if (!json && text.includes('\nAccess denied for user'))
+        terminal.out(`Failed to open path '${path}': Permission denied\n`);
+      else terminal.err(text);
       return EXIT_CORRUPT_FOUND;
     }
     if (next === undefined || lines.length === 0) break;

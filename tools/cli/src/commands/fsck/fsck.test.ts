@@ -15,7 +15,7 @@ test("fsck arguments become the parameters of HDFS's servlet", () => {
         ['files', '1'],
         ['replicadetails', '1'],
         ['explain', '1'],
-        ['blockId', 'blk_1 blk_2'],
+        ['blockId', 'blk_1 blk_2 '],
       ],
       listCorrupt: false,
       json: true,

@@ -1,18 +1,20 @@
 import { pause } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
+import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import { activeHttpAddress, fetchErrorToRefusal, HttpClient, parseRemoteException } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
+import { javaClassOf } from '@rfs/protocol/exceptions';
 import type { Command, CommandContext } from '../../contract/index.js';
 import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
 import { errorMessageOf, reportCommandError, UsageError } from '../../options/index.js';
+import { DfsAdminClient } from '../dfsadmin/connection.js';
+import { EXIT_REFUSED } from '../dfsadmin/subcommand.js';
+import { normalizePath } from '../fs/model/path.js';
 import { FSCK_USAGE, parseFsckArgs } from './args.js';
 import { listCorruptBlocks } from './corrupt-list.js';
 import { fsckExitCodeOf, parseFsckOutput } from './parse-output.js';
 import { FsckProgressLine } from './progress.js';
 
-/** The exit code when the check could not be done. */
-const EXIT_FAILED = 255;
 const FAILOVER_MS = 10_000;
 const POLL_MS = 200;
 
@@ -29,9 +31,8 @@ export const fsckCommand: Command = {
     try {
       return await runFsck(args, context);
     } catch (error) {
-      if (!(error instanceof FailureError)) return reportCommandError('fsck', error, terminal);
-      terminal.err(`fsck: ${errorMessageOf(error)}\n`);
-      return EXIT_FAILED;
+      reportCommandError('fsck', error, terminal);
+      return EXIT_REFUSED;
     }
   },
 };
@@ -44,10 +45,25 @@ async function runFsck(args: readonly string[], context: CommandContext, isRepea
   const json = parsed.json || generic.json;
   const { config, user, credentials, defaultFs } = clientConfig(generic, context);
   const home = `${clientSettings(config).homePrefix}/${user}`;
-  const { authority, path } = resolveAuthorityAndPath(parsed.path ?? '/', defaultFs, home);
+  const word = parsed.path ?? '/';
+  const { authority, path: given } = resolveAuthorityAndPath(word, defaultFs, home);
+  const path = normalizePath(given);
   const client = new HttpClient({ authority, config, user, credentials });
   const urlOfActive = async (): Promise<URL> => client.urlOf(await activeHttpAddress(authority, client), '/fsck');
   const url = await urlOfActive();
+  // The configured HTTP address may belong to another filesystem, so the one in the path is asked first (DFSck.getResolvedPath).
+  const admin = new DfsAdminClient(generic, context);
+  const found = await admin
+    .namenodesOf(authority)
+    .attempt('getFileInfo', { src: path })
+    .finally(() => admin.close());
+  if (isFailure(found) || found.fs === undefined) {
+    const missing = `File does not exist: ${word.startsWith('/') ? '' : `hdfs://${authority}`}${path}`;
+    const error = new FailureError(isFailure(found) ? found : { code: 'FileNotFoundException', message: missing });
+    const cause = `${javaClassOf(error.failure.code)}: ${errorMessageOf(error)}`;
+    terminal.err(`FileSystem is inaccessible due to:\n${cause}\nDFSck exiting.\n`);
+    return isFailure(found) ? EXIT_REFUSED : 1;
+  }
   url.search = new URLSearchParams([
     ['ugi', user],
     ...parsed.parameters.map(([name, value]) => [name, value]),

@@ -1,9 +1,12 @@
+import { formatAddress, requireAddress } from '@rfs/base/address';
 import { pause } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { systemClock } from '@rfs/base/system';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto as State } from '@rfs/protocol/messages';
 import type { Terminal } from '../../terminal/index.js';
+import { EXIT_REFUSED } from '../dfsadmin/subcommand.js';
+import { javaHostNameOf } from '../dfsadmin/text/host-names.js';
 import type { RaftGroupAdminClient, RaftGroupDescription } from './connection.js';
 import { fetchRaftGroupStatus, formatRaftGroupStatus } from './status.js';
 import { verifyMemberIntegrity } from './verify.js';
@@ -60,7 +63,10 @@ export const HAADMIN_SUBCOMMANDS: Readonly<Record<string, HaAdminSubcommand>> = 
     arity: [2, 2],
     options: ['forcefence', 'forceactive', 'forcemanual'],
     run: async ([from = '', to = ''], admin, terminal) => {
-      await admin.addressOf(from);
+      const [source, target] = [await admin.addressOf(from), await admin.addressOf(to)];
+      if (source === target) throw refusalError('ServiceFailedException', "Can't failover a service to itself");
+      const state = await stateOf(admin, target);
+      if (state !== 'standby') throw refusalError('ServiceFailedException', `Can't failover to an ${state} service`);
       await transition(admin, to, 'transitionToActive');
       terminal.out(`Failover from ${from} to ${to} successful\n`);
       return 0;
@@ -81,6 +87,10 @@ export const HAADMIN_SUBCOMMANDS: Readonly<Record<string, HaAdminSubcommand>> = 
     help: 'Returns the state of all the services',
     arity: [0, 0],
     run: async (_words, admin, terminal, json) => {
+      if (!json && admin.services.some(({ id, rpc }) => id === rpc)) {
+        terminal.err('Failed to get service IDs\n');
+        return EXIT_REFUSED;
+      }
       const found: { id: string; rpc: string; state: string }[] = [];
       for (const { id, rpc } of admin.services) {
         const state = await stateOf(admin, rpc).catch((error) => {
@@ -90,7 +100,11 @@ export const HAADMIN_SUBCOMMANDS: Readonly<Record<string, HaAdminSubcommand>> = 
         found.push({ id, rpc, state });
       }
       if (json) terminal.out(`${JSON.stringify(found)}\n`);
-      else for (const { rpc, state } of found) terminal.out(`${rpc.padEnd(50)} ${state.padEnd(10)}\n`);
+      for (const { rpc, state } of json ? [] : found) {
+        const { host, port } = requireAddress(rpc);
+        const name = formatAddress({ host: await javaHostNameOf(host), port });
+        terminal.out(`${name.padEnd(50)} ${state.padEnd(10)}\n`);
+      }
       return 0;
     },
   },

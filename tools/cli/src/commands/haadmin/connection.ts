@@ -1,4 +1,4 @@
-import { formatAddress, hdfsAuthority, requireAddress } from '@rfs/base/address';
+import { formatAddress, requireAddress } from '@rfs/base/address';
 import { type Config, clientOptions } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
 import { FailureError, orThrow } from '@rfs/base/failure';
@@ -16,12 +16,11 @@ import {
   RpcClientIdentity,
   type RpcMethodSet,
 } from '@rfs/protocol/rpc';
-import type { CommandContext } from '../../contract/index.js';
-import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
-import { UsageError } from '../../options/index.js';
+import type { ClientConfig } from '../../hadoop/index.js';
 
 /** A namenode in the configuration. */
 export interface ConfiguredNamenode {
+  /** Its name in dfs.ha.namenodes. Without HA, this is its address. */
   readonly id: string;
   /** host:port of its RPC port. */
   readonly rpc: string;
@@ -49,13 +48,10 @@ export class RaftGroupAdminClient {
   private readonly identity = new RpcClientIdentity(systemRandom());
   private readonly clients = new Map<string, ReconnectingRpcClient>();
 
-  /** Throws UsageError and ConfigError. */
-  constructor(generic: GenericOptions, context: CommandContext, nameservice: string | undefined) {
-    const { config, user, credentials, defaultFs } = clientConfig(generic, context);
+  /** @param authority a nameservice, or the address of a member */
+  constructor({ config, user, credentials }: ClientConfig, authority: string) {
     this.user = user;
     this.credentials = credentials;
-    const authority = nameservice ?? hdfsAuthority(defaultFs);
-    if (authority === undefined) throw new UsageError(`FileSystem ${defaultFs} is not an HDFS file system`);
     this.services = servicesOf(authority, config);
   }
 

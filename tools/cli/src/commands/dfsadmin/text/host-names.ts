@@ -1,4 +1,6 @@
-import { resolveUncached } from '@rfs/base/network';
+import { isIpAddress, isWildcardAddress } from '@rfs/base/address';
+import type { Address } from '@rfs/base/config';
+import { resolveUncached, reverseLookup } from '@rfs/base/network';
 
 /** The numeric address of a host name; undefined for an unknown name. */
 export async function resolveHostAddress(host: string): Promise<string | undefined> {
@@ -7,4 +9,14 @@ export async function resolveHostAddress(host: string): Promise<string | undefin
   } catch {
     return undefined;
   }
+}
+
+/** A configured host as Hadoop's tools print it: a numeric address is replaced by its name (InetSocketAddress.getHostName). */
+export async function javaHostNameOf(host: string): Promise<string> {
+  return isIpAddress(host) && !isWildcardAddress(host) ? reverseLookup(host) : host;
+}
+
+/** Java's format of an address with its name, "host/10.0.0.1:8020". For an unknown name, the address is "<unresolved>". */
+export async function formatJavaSocketAddress({ host, port }: Address): Promise<string> {
+  return `${await javaHostNameOf(host)}/${(await resolveHostAddress(host)) ?? '<unresolved>'}:${port}`;
 }

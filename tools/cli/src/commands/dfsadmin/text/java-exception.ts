@@ -1,5 +1,5 @@
 import type { FailureError } from '@rfs/base/failure';
-import { type ExceptionCode, exceptionTable } from '@rfs/protocol/exceptions';
+import { javaClassOf } from '@rfs/protocol/exceptions';
 
 /** Codes for errors of the connection, which do not come from a server. */
 const UNREACHED: readonly string[] = [
@@ -9,10 +9,16 @@ const UNREACHED: readonly string[] = [
   'UnknownHostException',
 ];
 
+/** True if the server has not responded, as opposed to a refusal. */
+export function isUnreached({ failure }: FailureError): boolean {
+  return UNREACHED.includes(failure.code);
+}
+
 /** The text that Java's toString gives for the exception that its client would throw. */
-export function formatJavaException({ failure }: FailureError): string {
-  const javaClass = exceptionTable[failure.code as ExceptionCode]?.javaClass ?? failure.code;
-  return UNREACHED.includes(failure.code)
+export function formatJavaException(error: FailureError): string {
+  const { failure } = error;
+  const javaClass = javaClassOf(failure.code);
+  return isUnreached(error)
     ? `${javaClass}: ${failure.message}`
     : `org.apache.hadoop.ipc.RemoteException(${javaClass}): ${failure.message}`;
 }
