@@ -28,7 +28,7 @@ same "$(alice fs -cat "swebhdfs://${WEB#https://}/user/alice/again" | digest)" "
 alice fsck /user/alice 2> /dev/null | grep 'is HEALTHY' > /dev/null || wrong "rfs fsck"
 alice events /user/alice | grep again > /dev/null || wrong "rfs events"
 alice meta export /user/alice --format csv | grep again > /dev/null || wrong "rfs meta export"
-if "$rfs" fsck / > said 2>&1 || ! grep -q 'rfs token create' said; then wrong "fsck without a token: $(cat said)"; fi
+if "$rfs" fsck / > said 2>&1 || ! grep -q HADOOP_TOKEN_FILE_LOCATION said; then wrong "fsck without a token: $(cat said)"; fi
 ok "rfs fsck, events and meta use the token"
 
 "$python" "$here/flight.py" "$DESCRIPTION" "$token"
