@@ -317,6 +317,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'tools/cli/src/cluster/ports.ts', kinds: ['connection'], reason: 'finds free ports' },
   { path: 'tools/cli/src/commands/doctor/index.ts', kinds: ['connection'], reason: 'checks name resolution' },
   { path: 'tools/cli/src/users.ts', kinds: ['fs'], reason: 'the users and groups of this machine' },
+  { path: 'tools/rfs/src/program/program-options.ts', kinds: ['fs'], reason: 'the directory that the user names' },
   { path: 'tools/rfs/src/main.ts', kinds: ['environment'], reason: 'where the words of the command line come in' },
   {
     path: 'tools/cli/src/commands/up.ts',
@@ -407,6 +408,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     path: 'tools/testing/src/sharing/',
     kinds: ['clock', 'fs', 'process', 'environment'],
     reason: 'real mounts, and programs of local users',
+  },
+  {
+    path: 'tools/testing/src/admin-tools/',
+    kinds: ['fs', 'process', 'environment'],
+    reason: "runs Hadoop's tools with site files of its own",
   },
   { path: 'tools/testing/src/browser/', kinds: ['fs', 'environment'], reason: 'finds Chromium' },
   { path: 'tools/testing/src/fuzz/send-conversation.ts', kinds: ['net'], reason: 'says what no client of ours would' },
