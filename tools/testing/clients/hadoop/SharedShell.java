@@ -10,8 +10,11 @@ import java.security.PrivilegedExceptionAction;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Scanner;
+import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.FileSystem;
+import org.apache.hadoop.fs.FsShell;
 import org.apache.hadoop.security.UserGroupInformation;
+import org.apache.hadoop.util.ToolRunner;
 
 /**
  * SharedShell OUT ERR: runs Hadoop's command-line tools in one JVM. A request on the standard input is the tool's class, a
@@ -63,7 +66,9 @@ public class SharedShell {
     System.exit(0);
   }
 
-  static int run(String tool, String[] arguments) throws ReflectiveOperationException {
+  static int run(String tool, String[] arguments) throws Exception {
+    // The shell's main fails the second time, because it requires the site files that classes have registered since the first.
+    if (tool.equals(FsShell.class.getName())) return ToolRunner.run(new Configuration(), new FsShell(), arguments);
     try {
       Class.forName(tool).getMethod("main", String[].class).invoke(null, (Object) arguments);
       return 0;

@@ -56,7 +56,7 @@ export const DIFFERENCES: readonly Difference[] = [
       [/^It was turned on manually.*\n/m, ''],
       [/``.*: (?=`)/, ''],
       [/^eport:/, 'report:'],
-      [/^refresh: Identifier .*\n/, ''],
+      [/^refresh: (Identifier|Access denied) .*\n/, ''],
     ),
   },
   {
