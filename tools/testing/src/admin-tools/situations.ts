@@ -11,7 +11,7 @@ import {
   until,
 } from '../cluster/index.js';
 
-export const SUPERUSER = userInfo().username;
+const SUPERUSER = userInfo().username;
 
 /** A user with a configuration. commands.txt chooses situations by their names. */
 export interface Situation {

@@ -3,7 +3,7 @@ import type { Address } from '@rfs/base/config';
 import { resolveUncached, reverseLookup } from '@rfs/base/network';
 
 /** The numeric address of a host name; undefined for an unknown name. */
-export async function resolveHostAddress(host: string): Promise<string | undefined> {
+async function resolveHostAddress(host: string): Promise<string | undefined> {
   try {
     return (await resolveUncached(host))[0];
   } catch {
