@@ -47,7 +47,6 @@ import type { SocketHandler, TransferSocket } from './wire/sockets.js';
  * datanodes.
  */
 const MAX_REQUEST_BYTES = 256 * 1024;
-const MAX_LIST_ITEMS = 1024;
 /** The limit of one worker on requests that have partly arrived. */
 const MAX_UNFINISHED_REQUESTS = 128;
 /** A client that sends a request while more than this is unsent does not read its responses. */
@@ -217,10 +216,7 @@ export class TransferServer {
   private async receive<T>(connection: DataConnection, codec: Codec<T>): Promise<T> {
     this.unfinished.add(connection, connection.remoteAddress, () => connection.destroy());
     try {
-      const request = await connection.nextRequest(codec, MAX_REQUEST_BYTES);
-      if (!Object.values(request as object).some((field) => Array.isArray(field) && field.length > MAX_LIST_ITEMS))
-        return request;
-      throw new ConnectionLost(`${codec.name} has a list of more than ${MAX_LIST_ITEMS} items`);
+      return await connection.nextRequest(codec, MAX_REQUEST_BYTES);
     } finally {
       this.unfinished.remove(connection);
     }

@@ -25,6 +25,8 @@ const MIN_FREED_BYTES = 16 * 1024;
 
 /** The time from the op byte of a request to the end of its message. */
 const REQUEST_DEADLINE_MS = 30_000;
+/** The limit on the objects that a request is decoded into. */
+const REQUEST_HEAP_BYTES = 1 << 20;
 
 /** Objects that all connections of a worker share. */
 export interface DataConnectionContext {
@@ -243,7 +245,7 @@ export class DataConnection implements SocketHandler {
   /** Like {@link nextMessage}, for the message after an op byte. A sender cannot extend its deadline by sending slowly. */
   async nextRequest<T>(codec: Codec<T>, maxBytes: number): Promise<T> {
     this.deadlineMs = this.context.clock.monotonicMs() + REQUEST_DEADLINE_MS;
-    const request = await this.nextMessage(codec, maxBytes);
+    const request = await this.next(() => this.inbound.nextMessage(codec, maxBytes, REQUEST_HEAP_BYTES));
     this.deadlineMs = Number.POSITIVE_INFINITY;
     return request;
   }

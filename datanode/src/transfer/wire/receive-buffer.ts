@@ -119,7 +119,7 @@ export class ReceiveBuffer {
   }
 
   /** A message with its length before it; null until it has arrived. Throws MalformedBytes. */
-  nextMessage<T>(codec: Codec<T>, maxBytes = MAX_MESSAGE_BYTES): T | null {
+  nextMessage<T>(codec: Codec<T>, maxBytes = MAX_MESSAGE_BYTES, maxHeapBytes = Number.POSITIVE_INFINITY): T | null {
     const { memory } = this.segment;
     let prefix = 1;
     while (prefix <= this.buffered && memory[this.start + prefix - 1]! >= 0x80) prefix++;
@@ -132,7 +132,9 @@ export class ReceiveBuffer {
     if (this.buffered < this.wanted) return null;
     const end = this.start + this.wanted;
     this.reader.reset(memory, this.start + prefix, end);
+    this.reader.heapBytesLeft = maxHeapBytes;
     const message = codec.decode(this.reader, end);
+    this.reader.heapBytesLeft = Number.POSITIVE_INFINITY;
     this.start = end;
     this.wanted = 0;
     return message;

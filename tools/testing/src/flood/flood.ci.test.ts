@@ -33,7 +33,9 @@ async function readWithWebHdfs(): Promise<void> {
 
 test("a flood of a namenode's HTTP port needs little memory, and another user is served", async () => {
   const { webhdfs } = harness.cluster.description;
-  await flood([...(await routeTargets(harness, webhdfs)), ...webHdfsTargets(harness, webhdfs)], readWithWebHdfs);
+  const targets = [...(await routeTargets(harness, webhdfs)), ...webHdfsTargets(harness, webhdfs)];
+  // The user may also run exports, each in a thread of its own.
+  await harness.flood(targets, mallory, readWithWebHdfs, MAX_GROWTH_MIB + 100);
 });
 
 test("a flood of a datanode's HTTP port needs little memory, and another user is served", async () => {
