@@ -13,7 +13,12 @@ const PREFLIGHT_MAX_AGE_S = 86_400;
  * headers, and {@link limitRequests}. Call it when the last listener has been added.
  * @param front a TLS port that passes its connections to the server
  */
-export function installRequestGuards(server: Server, policy: CrossSitePolicy, front?: TcpServer): void {
+export function installRequestGuards(
+  server: Server,
+  policy: CrossSitePolicy,
+  front?: TcpServer,
+  maxBufferedBytes?: number,
+): void {
   const listeners = server.listeners('request') as Listener[];
   let { isOnLoopback = true } = policy;
   for (const port of [server, front]) {
@@ -31,7 +36,7 @@ export function installRequestGuards(server: Server, policy: CrossSitePolicy, fr
     else if (!serveCors(policy, request, response))
       for (const listener of listeners) listener.call(server, request, response);
   };
-  server.removeAllListeners('request').on('request', limitRequests(server, guarded));
+  server.removeAllListeners('request').on('request', limitRequests(server, guarded, maxBufferedBytes));
 }
 
 /** Sets the CORS headers of an accepted request. Returns true if it has responded to a preflight request. */

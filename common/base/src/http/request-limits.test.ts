@@ -12,8 +12,8 @@ async function serve(t: TestContext, maxBufferedBytes?: number) {
   const listener = limitRequests(
     server,
     (...exchange) => void server.emit('served', ...exchange),
-    clock,
     maxBufferedBytes,
+    clock,
   );
   await once(server.on('request', listener).listen(0, '127.0.0.1'), 'listening');
   t.after(() => server.close().closeAllConnections());

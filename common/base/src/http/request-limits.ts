@@ -1,14 +1,15 @@
 import type { IncomingMessage, RequestListener, Server, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { isMainThread } from 'node:worker_threads';
 import { acceptedConnections } from '../connections/index.js';
 import { type Clock, PeriodicTask } from '../env/index.js';
 import { unrefClock } from '../system/index.js';
 
 /** The time for the head of a request, for its body, and for the rest of a body that is discarded after the response. */
 const DEADLINE_MS = 30_000;
-/** For unfinished requests and unread responses of one server. A daemon may have many workers, each with a server. */
-const MAX_BUFFERED_BYTES = (isMainThread ? 256 : 64) << 20;
+/** For unfinished requests and unread responses of one server. */
+const MAX_BUFFERED_BYTES = 256 << 20;
+/** The same for the server of a worker thread, of which a daemon may have many. */
+export const MAX_WORKER_BUFFERED_BYTES = 64 << 20;
 /** The limits on the requests that wait behind an unfinished response. */
 const MAX_PIPELINED_REQUESTS = 128;
 const MAX_PIPELINED_BYTES = 128 << 10;
@@ -65,8 +66,8 @@ export function declareTransfer(request: IncomingMessage): void {
 export function limitRequests(
   server: Server,
   listener: RequestListener,
-  clock: Clock = unrefClock,
   maxBufferedBytes = MAX_BUFFERED_BYTES,
+  clock: Clock = unrefClock,
 ): RequestListener {
   const open = new Set<Connection>();
   const sweep = new PeriodicTask(clock, SWEEP_MS, () => {

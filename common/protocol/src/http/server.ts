@@ -3,7 +3,7 @@ import type { Address } from '@rfs/base/address';
 import { assert } from '@rfs/base/assert';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { type CrossSitePolicy, installRequestGuards } from '@rfs/base/http';
+import { type CrossSitePolicy, installRequestGuards, MAX_WORKER_BUFFERED_BYTES } from '@rfs/base/http';
 import type { Logger } from '@rfs/base/log';
 import { destroyOnDeadPeer, type ListeningPort, listenOn } from '@rfs/base/network';
 import type { CertificateWatcher } from '@rfs/base/tls';
@@ -112,7 +112,7 @@ export async function openWorkerHttpServer(
   clock: Clock,
   drainMs: number,
 ): Promise<WorkerHttpServer> {
-  const { app, tls } = await assemble(options);
+  const { app, tls } = await assemble(options, MAX_WORKER_BUFFERED_BYTES);
   await app.ready();
   const connections = new WorkerHttpConnections(app.server, tls);
   return {
@@ -121,7 +121,10 @@ export async function openWorkerHttpServer(
   };
 }
 
-async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInstance; tls: TlsTerminator | undefined }> {
+async function assemble(
+  options: HttpServerOptions,
+  maxBufferedBytes?: number,
+): Promise<{ app: FastifyInstance; tls: TlsTerminator | undefined }> {
   const { https, authenticator } = options;
   const app = await createApp(options);
   const routes = accessByRoute(options.routeAccess ?? []);
@@ -146,7 +149,7 @@ async function assemble(options: HttpServerOptions): Promise<{ app: FastifyInsta
   const tls =
     https &&
     new TlsTerminator('http/1.1', (socket) => app.server.emit('connection', socket), https.certificate, https.cluster);
-  installRequestGuards(app.server, options.sites ?? {}, tls?.server);
+  installRequestGuards(app.server, options.sites ?? {}, tls?.server, maxBufferedBytes);
   return { app, tls };
 }
 

@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { ByteWriter } from '@rfs/base/bytes';
 import { FailureError } from '@rfs/base/failure';
 import { failure, refusalError } from '@rfs/protocol/exceptions';
 
@@ -15,19 +16,19 @@ export class BodyTooLarge extends FailureError {
 /** Reads and decodes the body of a request. Returns undefined for an empty body. Throws FailureError. */
 export async function readJsonBody(request: IncomingMessage, maxBytes: number): Promise<unknown> {
   if (Number(request.headers['content-length']) > maxBytes) throw new BodyTooLarge(maxBytes);
-  const chunks: Buffer[] = [];
+  const body = new ByteWriter(1024);
   let bytes = 0;
   try {
     for await (const chunk of request.iterator({ destroyOnReturn: false })) {
       bytes += chunk.length;
       if (bytes > maxBytes) break;
-      chunks.push(chunk);
+      body.bytes(chunk);
     }
   } catch {
     throw refusalError('IllegalArgumentException', 'The connection was closed before the end of the body');
   }
   if (bytes > maxBytes) throw new BodyTooLarge(maxBytes);
-  const text = Buffer.concat(chunks).toString();
+  const text = new TextDecoder().decode(body.copy());
   if (text.split(/[,[{]/, MAX_VALUES + 1).length > MAX_VALUES) {
     throw refusalError('IllegalArgumentException', `The body may have at most ${MAX_VALUES} values`);
   }

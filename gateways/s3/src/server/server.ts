@@ -1,6 +1,6 @@
 import { createServer, type RequestListener } from 'node:http';
 import type { Clock } from '@rfs/base/env';
-import { limitRequests } from '@rfs/base/http';
+import { limitRequests, MAX_WORKER_BUFFERED_BYTES } from '@rfs/base/http';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import { TlsTerminator, WorkerHttpConnections, type WorkerHttpServer } from '@rfs/protocol/http';
 
@@ -19,12 +19,13 @@ export function openS3Server(
 ): WorkerHttpServer {
   let isClosing = false;
   const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS });
-  const serve = limitRequests(server, (request, response) => {
+  const serve: RequestListener = (request, response) => {
     // During shutdown, closes busy keep-alive connections too, so that their clients move to another gateway.
     if (isClosing) response.setHeader('Connection', 'close');
     listener(request, response);
-  });
-  server.on('request', serve).on('checkContinue', serve);
+  };
+  const limited = limitRequests(server, serve, MAX_WORKER_BUFFERED_BYTES);
+  server.on('request', limited).on('checkContinue', limited);
   const tls = certificate && new TlsTerminator('http/1.1', (socket) => server.emit('connection', socket), certificate);
   const connections = new WorkerHttpConnections(server, tls);
   return {

@@ -31,6 +31,7 @@ export const ALLOWED_PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>
     '@rfs/cli',
     '@rfs/main',
     '@rfs/flight',
+    '@rfs/kms',
     '@rfs/mount',
     '@rfs/s3',
     '@rfs/base',
