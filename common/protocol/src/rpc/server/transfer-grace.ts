@@ -1,4 +1,4 @@
-import { hash } from 'node:crypto';
+import { blake3 } from '@rfs/base/checksum';
 import { LruCache } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
@@ -46,7 +46,7 @@ export class TransferGrace {
     if (protocol === protocols.client.name) {
       if (WRITER_CALLS.has(name)) return undefined;
       if (name === 'getBlockLocations') {
-        const path = hash('sha256', (request as { src: string }).src, 'base64');
+        const path = blake3(Buffer.from((request as { src: string }).src)).join();
         if (isValid) this.reads.set(path, true);
         if (this.reads.has(path)) return undefined;
       }
