@@ -11,7 +11,14 @@ export { callAsync, ReconnectingRpcClient } from './client/reconnecting.js';
 export { Credentials } from './credentials.js';
 export { ClusterSecret, NOT_A_MEMBER_EXCEPTION } from './handshake/index.js';
 export { RpcClientIdentity } from './identity.js';
-export { ANY_REQUEST_BYTES, type MessageOf, type Protocol, protocols, type RpcMethodSet } from './protocol.js';
+export {
+  ANY_REQUEST_BYTES,
+  DEFAULT_REQUEST_BYTES,
+  type MessageOf,
+  type Protocol,
+  protocols,
+  type RpcMethodSet,
+} from './protocol.js';
 export { type DaemonLogin, logInDaemon, rpcSecurityOptions } from './security.js';
 export type { RpcMethodEntry } from './server/call.js';
 export { RpcCall } from './server/call.js';

@@ -49,6 +49,8 @@ export class FloodCluster {
 
   static async start(): Promise<FloodCluster> {
     const words = ['--secure', '--s3', '--kms', '--datanodes', '1', '-D', 'rfs.s3.workers=1'];
+    // Clients choose privacy. The flood of RPC calls writes its own bytes, without protection.
+    words.push('-D', 'hadoop.rpc.protection=privacy,authentication');
     const started = new FloodCluster(await ProcessCluster.start(...words));
     await started.admin('fs', '-mkdir', PRIVATE_DIRECTORY);
     await started.admin('fs', '-chmod', '700', PRIVATE_DIRECTORY);

@@ -1,4 +1,4 @@
-// The targets come from the tables that declare routes and operations, so a new one is flooded without a change here.
+// The targets come from the tables that declare methods, routes and operations, so a new one is flooded without a change here.
 
 import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
@@ -7,9 +7,12 @@ import { dataTransferTargets } from './data-targets.fixture.js';
 import { flightTargets, listFlightActions } from './flight-targets.fixture.js';
 import { FloodCluster, type FloodTarget, type FloodUser } from './flood.fixture.js';
 import { httpGet, kmsTargets, routeTargets, s3Targets, webHdfsTargets } from './http-targets.fixture.js';
+import { askFileInfo, askVisibleLength, datanodeRpcTargets, namenodeRpcTargets } from './rpc-targets.fixture.js';
 
 /** It allows for garbage that has not been collected yet. */
 const MAX_GROWTH_MIB = 200;
+/** A user may also have 64 MiB of unfinished RPC requests. The flood sends ten times as much. */
+const MAX_RPC_GROWTH_MIB = 300;
 
 let harness: FloodCluster;
 let mallory: FloodUser;
@@ -67,4 +70,12 @@ test('a flood of the data port needs little memory, and another user is served',
 
 test('a flood of Flight needs little memory, and another user is served', async () => {
   await flood(flightTargets(harness), async () => assert.equal(await listFlightActions(harness, other.bearer), '0'));
+});
+
+test("a flood of a namenode's RPC ports needs little memory, and another user is served", async () => {
+  await harness.flood(namenodeRpcTargets(harness), mallory, () => askFileInfo(harness, other), MAX_RPC_GROWTH_MIB);
+});
+
+test("a flood of a datanode's RPC port needs little memory, and another user is served", async () => {
+  await flood(datanodeRpcTargets(harness), () => askVisibleLength(harness, other));
 });
