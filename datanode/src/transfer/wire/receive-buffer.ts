@@ -149,7 +149,13 @@ export class ReceiveBuffer {
     if (payload < 4 || headerLength < 0 || payload + headerLength > MAX_PACKET_BYTES) {
       throw new MalformedBytes(`a packet of ${payload} bytes with a header of ${headerLength}`);
     }
-    this.wanted = PACKET_LENGTHS_BYTES + headerLength + payload - 4;
+    const packetBytes = PACKET_LENGTHS_BYTES + headerLength + payload - 4;
+    if (this.wanted === 0 && !this.pool.hasRoomFor(packetBytes)) {
+      throw new MalformedBytes(
+        `no memory is left for a packet of ${payload} bytes. Lower dfs.client-write-packet-size`,
+      );
+    }
+    this.wanted = packetBytes;
     if (this.buffered < this.wanted) return null;
     const checksumsAt = this.start + PACKET_LENGTHS_BYTES + headerLength;
     const end = this.start + this.wanted;

@@ -16,6 +16,9 @@ const ALLOWANCE_BYTES = 3 * 1024 * 1024;
  */
 const HIGH_WATER_BYTES = 256 * 1024 * 1024;
 const REDUCED_ALLOWANCE_BYTES = 256 * 1024;
+/** Packets may have 16 MiB. Those above this size, which is 1 MiB with checksums, share the following amount of memory. */
+const LARGE_PACKET_BYTES = 1088 * 1024;
+const MAX_LARGE_BYTES = 1024 * 1024 * 1024;
 
 /** The pool of buffers that sockets receive into. A segment is reused once all its references are released. */
 export class ReceiveSegmentPool {
@@ -24,12 +27,14 @@ export class ReceiveSegmentPool {
   private readonly free: ReceiveSegment[] = [];
   private lentBytes = 0;
   private receivers = 0;
+  private freeLargeBytes: number;
   private readonly highWaterBytes: number;
   private readonly keptSegments: number;
 
   /** @param workers how many pools the datanode has. They divide its limits */
   constructor(workers = 1) {
     this.highWaterBytes = HIGH_WATER_BYTES / workers;
+    this.freeLargeBytes = MAX_LARGE_BYTES / workers;
     this.keptSegments = Math.ceil(KEPT_SEGMENTS / workers);
   }
 
@@ -50,18 +55,28 @@ export class ReceiveSegmentPool {
     this.free.length = Math.min(this.free.length, this.maxFree);
   }
 
+  /** False if a packet of this size must be refused, because other large ones are unfinished or wait for a disk. */
+  hasRoomFor(packetBytes: number): boolean {
+    return packetBytes <= LARGE_PACKET_BYTES || this.freeLargeBytes > 0;
+  }
+
   /** Returns a segment that is retained once. If `bytes` is more than the usual size, a new segment is allocated. */
   take(bytes: number): ReceiveSegment {
     const kept = bytes > RECEIVE_SEGMENT_BYTES ? undefined : this.free.pop();
     const segment = kept ?? new ReceiveSegment(Buffer.allocUnsafeSlow(Math.max(RECEIVE_SEGMENT_BYTES, bytes)), this);
-    this.lentBytes += segment.memory.length;
+    this.count(segment, 1);
     segment.retain();
     return segment;
   }
 
   release(segment: ReceiveSegment): void {
-    this.lentBytes -= segment.memory.length;
+    this.count(segment, -1);
     if (segment.memory.length === RECEIVE_SEGMENT_BYTES && this.free.length < this.maxFree) this.free.push(segment);
+  }
+
+  private count({ memory: { length } }: ReceiveSegment, sign: 1 | -1): void {
+    this.lentBytes += sign * length;
+    if (length > LARGE_PACKET_BYTES) this.freeLargeBytes -= sign * length;
   }
 
   /** PERF: many writers need their segments again soon. New ones cost page faults and full garbage collections. */
