@@ -29,6 +29,7 @@ const STATUS_OF: Readonly<Record<string, GrpcStatus>> = {
   FileNotFoundException: GrpcStatus.NOT_FOUND,
   PathNotFoundException: GrpcStatus.NOT_FOUND,
   FileAlreadyExistsException: GrpcStatus.ALREADY_EXISTS,
+  InvalidPathHandleException: GrpcStatus.FAILED_PRECONDITION,
   InvalidPathException: GrpcStatus.INVALID_ARGUMENT,
   IllegalArgumentException: GrpcStatus.INVALID_ARGUMENT,
   HadoopIllegalArgumentException: GrpcStatus.INVALID_ARGUMENT,

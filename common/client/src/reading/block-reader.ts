@@ -34,6 +34,8 @@ export interface BlockRange {
   readonly lengthBytes: number;
   readonly clientName: string;
   readonly verify: boolean;
+  /** See `rfsRefusesNewerStamp` in OpReadBlockProto. */
+  readonly refusesNewerStamp?: boolean;
   /** How many verified bytes may wait for the reader. Above this, receiving stops until half of it is left. */
   readonly readAheadBytes: number;
   /** Undefined when the read is not traced. */
@@ -170,6 +172,7 @@ export class BlockReader implements DataSocketEvents {
       offset,
       len: lengthBytes,
       sendChecksums: verify,
+      rfsRefusesNewerStamp: this.range.refusesNewerStamp,
     });
     return writer.written();
   }

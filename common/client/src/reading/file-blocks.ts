@@ -40,6 +40,7 @@ interface OpenedFile {
   readonly lastBlockId: number | undefined;
   readonly isClosed: boolean;
   readonly version: string | undefined;
+  readonly truncateCount: number | undefined;
   readonly encryption: FileEncryptionInfoProto | undefined;
 }
 
@@ -147,7 +148,8 @@ export class FileBlocks {
       lengthBytes,
       lastBlockId,
       isClosed: !located.underConstruction,
-      version: located.rfsVersion ?? version,
+      version: located.rfsVersion,
+      truncateCount: located.rfsTruncateCount,
       encryption: located.fileEncryptionInfo,
     };
     return length;
@@ -158,10 +160,12 @@ export class FileBlocks {
    * Hadoop's client continues in whichever file has that path by then. A block belongs to one file, and a file loses
    * blocks only at its end, so it is enough that the last byte is still in the same block. Unlike the inode id, that
    * reveals a truncate too, and Apache's namenode returns it. A conversion replaces the blocks but keeps the version.
+   * Only an rfs namenode reveals that the last block was truncated and has grown again.
    */
   private async hasOpenedContent(located: LocatedBlocksProto): Promise<boolean> {
-    const { lengthBytes, lastBlockId, version } = this.opened!;
+    const { lengthBytes, lastBlockId, version, truncateCount } = this.opened!;
     if (version !== undefined && located.rfsVersion === version) return true;
+    if (located.rfsTruncateCount !== truncateCount) return false;
     const found = blockIdAt(located, lengthBytes - 1);
     if (found !== undefined) return found === lastBlockId;
     const atEnd = await this.locate(lengthBytes - 1, 1);

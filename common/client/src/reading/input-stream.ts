@@ -278,6 +278,8 @@ export class DfsInputStream {
       lengthBytes: to - from,
       clientName,
       verify: verifyChecksum,
+      // During an append, the namenode learns the new stamp only after the datanodes.
+      refusesNewerStamp: !attempts.hasFreshToken,
       readAheadBytes,
       span: tracer?.active,
     };

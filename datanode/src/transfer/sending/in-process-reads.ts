@@ -114,6 +114,11 @@ export class InProcessReads {
     client: string,
   ): AsyncGenerator<Uint8Array, void> {
     const replica = await service.readers.open(block, offset + lengthBytes);
+    if (replica.view.generationStamp > block.generationStamp) {
+      await replica.close();
+      // The reader continues over the data port, where it learns that it must ask the namenode (rfsRefusesNewerStamp).
+      throw new Error(`The replica of ${formatBlock(block)} has a newer generation stamp`);
+    }
     const range = chunkAlignedRange(replica, offset, lengthBytes);
     if (range === null) {
       await replica.close();

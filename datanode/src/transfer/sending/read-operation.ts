@@ -34,6 +34,11 @@ export async function readBlock(
   if (opened === null) return;
   const { replica, range } = opened;
   try {
+    if (request.rfsRefusesNewerStamp === true && replica.view.generationStamp > block.generationStamp) {
+      const message = `The replica of ${formatBlock(block)} has a newer generation stamp`;
+      connection.sendMessage(BlockOpResponseProto, { status: Status.ERROR_ACCESS_TOKEN, message });
+      return connection.end();
+    }
     const withChecksums = request.sendChecksums ?? true;
     connection.idleLimitMs = service.settings.writeTimeoutMs;
     const response = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));

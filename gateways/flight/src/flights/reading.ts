@@ -113,8 +113,6 @@ async function* selectFrom(
     const { value: schema } = await messages.next();
     if (schema?.kind !== 'schema') throw invalidRequestRefusal('The file has no schema');
     yield* selector.select(schema, messages, part.partitions);
-    // Blocks are looked up by path, so some bytes may have come from a file that replaced this one during the read.
-    await checkFileUnchanged(files, part.file);
   } catch (error) {
     throw addPathToError(part.file, error);
   } finally {

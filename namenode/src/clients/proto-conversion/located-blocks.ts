@@ -134,6 +134,7 @@ export function locatedBlocks(source: LocatedBlockDeps, found: FileBlocks): Loca
     isLastBlockComplete: isGroup || found.last?.state === StoredBlockState.COMPLETE,
     rfsFileId: found.file.id,
     rfsVersion: found.version,
+    rfsTruncateCount: found.truncateCount,
     fileEncryptionInfo: found.file.encryption,
     ecPolicy: found.file.ecPolicy && ecPolicyToProto(found.file.ecPolicy),
   };

@@ -376,6 +376,7 @@ const messages: Messages = {
     newLengthBytes: bytes,
     closeFile: flag,
     deleteBlock: flag,
+    marksTruncate: flag,
     storages,
   }),
 };

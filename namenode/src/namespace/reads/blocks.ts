@@ -15,6 +15,7 @@ import { type BlockRow, decodeBlockRow, StoredBlockState } from '../rows/records
 import { checkContentVersion, contentVersion, isOnlyAppendedSince } from '../tree/content-version.js';
 import { type FileStatus, fileStatusForPath, fileStatusOf } from '../tree/file-status.js';
 import type { InodeTree } from '../tree/tree.js';
+import { truncateCountOf } from '../tree/truncate-marks.js';
 
 const NO_BYTES = new Uint8Array(0);
 /** PERF: for this many blocks, single lookups (about 1 µs each) cost less than opening a range (about 5 µs). */
@@ -28,8 +29,10 @@ export interface BlockAtOffset extends BlockRow {
 
 /** The blocks of a byte range of a file, without locations. */
 export interface FileBlocks {
-  /** The content version, if it was requested. */
+  /** The content version, if the request names one or allows appends. */
   readonly version?: string;
+  /** With `version`: how often a block of the file was truncated in place. */
+  readonly truncateCount?: number;
   readonly file: FileStatus;
   /** The length without the last block, if that one is not complete (computeFileSizeNotIncludingLastUcBlock). */
   readonly fileLengthBytes: number;
@@ -44,8 +47,7 @@ export interface FileBlocks {
 /**
  * The blocks that contain the bytes [offset, offset + length) of the file at a path, for a reader (getBlockLocations).
  *
- * @param allowsAppends accepts a file that was appended to since it had `ifVersion`, and adds its current version to
- * the result
+ * @param allowsAppends accepts a file that was appended to since it had `ifVersion`
  */
 export function getFileBlocks(
   tree: InodeTree,
@@ -69,7 +71,10 @@ export function getFileBlocks(
       : checkContentVersion(tree, resolved, ifVersion));
   if (denied !== undefined) return denied;
   const blocks = blocksOfFile(tree, file, offsetBytes, lengthBytes);
-  const found = allowsAppends ? { ...blocks, version: contentVersion(tree, file) } : blocks;
+  const found =
+    allowsAppends || ifVersion !== undefined
+      ? Object.assign(blocks, { version: contentVersion(tree, file), truncateCount: truncateCountOf(tree, file) })
+      : blocks;
   return found.file.encryption === undefined ? found : { ...found, file: fileStatusForPath(path, found.file) };
 }
 

@@ -1,6 +1,7 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { CommandKind, CommitBlockSynchronizationCommand } from '../../../generated/command.js';
+import { putXAttrs } from '../../batch/attribute-rows.js';
 import type { NamespaceOpContext } from '../../batch/context.js';
 import { checkSafeMode } from '../../batch/context.js';
 import { defineCommand } from '../../commands/command.js';
@@ -15,6 +16,7 @@ import { InodeKind } from '../../inodes/inode.js';
 import type { Refusal } from '../../refusal.js';
 import { type BlockRow, StoredBlockState } from '../../rows/records.js';
 import { blockFromEnd } from '../../tree/last-blocks.js';
+import { xattrsWithTruncateMark } from '../../tree/truncate-marks.js';
 import { commitTruncateCopy } from './copy-on-truncate.js';
 import { FileBlockEditor } from './file-edit.js';
 import { formatExtendedBlock } from './lease.js';
@@ -72,6 +74,8 @@ function commitBlockSynchronization(
     let recovered: BlockRow = { ...last, stamp, lengthBytes, state: StoredBlockState.UNDER_CONSTRUCTION };
     if (copyId > 0) recovered = commitTruncateCopy(view, file, edit, last, copyId, stamp, lengthBytes);
     else edit.replace(file.blockCount - 1, last, recovered);
+    if (command.marksTruncate && copyId === 0 && open.truncateBytes >= 0)
+      putXAttrs(view, file, xattrsWithTruncateMark(view.tree, file));
     view.events.blockReopened(recovered.id, stamp, lengthBytes, command.storages);
     // A recovered block counts as complete with any number of replicas. It is re-replicated later.
     if (command.closeFile) edit.commit(file.blockCount - 1, recovered, lengthBytes, true);
