@@ -29,6 +29,10 @@ async function readAfter(t: TestContext, change: (own: Blocks, other: Blocks) =>
 const CHANGES: Record<string, Parameters<typeof readAfter>[1]> = {
   replaced: (_own, other) => other,
   'replaced by a shorter file': (_own, other) => other.slice(1),
+  'replaced by a concatenation that ends with it': (own, [first]) => [
+    { ...first!, block: { ...first!.block, numBytes: 100 } },
+    ...own,
+  ],
   truncated: (own) => own.slice(0, -1),
   'truncated and appended to': (own, other) => [...own.slice(0, -1), ...other],
 };

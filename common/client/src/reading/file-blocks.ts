@@ -36,8 +36,8 @@ export interface FileBlock {
 /** A file as it was when it was opened. */
 interface OpenedFile {
   readonly lengthBytes: number;
-  /** The block with the last byte; undefined for an empty file. */
-  readonly lastBlockId: number | undefined;
+  /** The block with the last byte, as `blockKeyAt` names it; undefined for an empty file. */
+  readonly lastBlock: string | undefined;
   readonly isClosed: boolean;
   readonly version: string | undefined;
   readonly truncateCount: number | undefined;
@@ -137,8 +137,8 @@ export class FileBlocks {
     const length = await this.record(located);
     if (length.kind === 'unknown') return length;
     const { lengthBytes } = length;
-    const lastBlockId = blockIdAt(located, lengthBytes - 1);
-    if (lengthBytes > 0 && lastBlockId === undefined) {
+    const lastBlock = blockKeyAt(located, lengthBytes - 1);
+    if (lengthBytes > 0 && lastBlock === undefined) {
       // The file ends with a block that has no readable bytes yet, and the block before it is beyond the requested range.
       return offset === 0 && lengthBytes > 1
         ? this.openAt(lengthBytes - 1)
@@ -146,7 +146,7 @@ export class FileBlocks {
     }
     this.opened = {
       lengthBytes,
-      lastBlockId,
+      lastBlock,
       isClosed: !located.underConstruction,
       version: located.rfsVersion,
       truncateCount: located.rfsTruncateCount,
@@ -163,13 +163,13 @@ export class FileBlocks {
    * Only an rfs namenode reveals that the last block was truncated and has grown again.
    */
   private async hasOpenedContent(located: LocatedBlocksProto): Promise<boolean> {
-    const { lengthBytes, lastBlockId, version, truncateCount } = this.opened!;
+    const { lengthBytes, lastBlock, version, truncateCount } = this.opened!;
     if (version !== undefined && located.rfsVersion === version) return true;
     if (located.rfsTruncateCount !== truncateCount) return false;
-    const found = blockIdAt(located, lengthBytes - 1);
-    if (found !== undefined) return found === lastBlockId;
+    const found = blockKeyAt(located, lengthBytes - 1);
+    if (found !== undefined) return found === lastBlock;
     const atEnd = await this.locate(lengthBytes - 1, 1);
-    return atEnd.rfsFileId === located.rfsFileId && blockIdAt(atEnd, lengthBytes - 1) === lastBlockId;
+    return atEnd.rfsFileId === located.rfsFileId && blockKeyAt(atEnd, lengthBytes - 1) === lastBlock;
   }
 
   private find(offset: number): FileBlock | undefined {
@@ -242,14 +242,19 @@ function fileNotFound(path: string): Error {
   return refusalError('FileNotFoundException', `File does not exist: ${path}`);
 }
 
-/** The id of the block with the byte at `position`, if the response has it. An unfinished block may have any length. */
-function blockIdAt(
+/**
+ * The id and the offset of the block with the byte at `position`, if the response has it. A concat moves a block to another
+ * offset in another file. An unfinished block may have any length.
+ */
+function blockKeyAt(
   { blocks, lastBlock, isLastBlockComplete }: LocatedBlocksProto,
   position: number,
-): number | undefined {
-  if (lastBlock !== undefined && !isLastBlockComplete && position >= lastBlock.offset) return lastBlock.b.blockId;
+): string | undefined {
   const contains = ({ offset, b }: LocatedBlockProto) => position >= offset && position < offset + (b.numBytes ?? 0);
-  return (lastBlock !== undefined && contains(lastBlock) ? lastBlock : blocks.find(contains))?.b.blockId;
+  const isInLast =
+    lastBlock !== undefined && (isLastBlockComplete ? contains(lastBlock) : position >= lastBlock.offset);
+  const block = isInLast ? lastBlock : blocks.find(contains);
+  return block && `${block.b.blockId} ${block.offset}`;
 }
 
 function toFileBlock({ ecPolicy }: LocatedBlocksProto, located: LocatedBlockProto, lengthBytes: number): FileBlock {
