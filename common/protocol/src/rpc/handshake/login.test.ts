@@ -193,6 +193,8 @@ test('the expired token of a redirect only finishes the transfers that have begu
   const renewal = await callAsync(client, protocols.client, 'renewLease', { clientName: 'c', namespaces: [] });
   assert.deepEqual([codeOf(renewal), await read('/begun'), await read('/other')], ['done', 'done', 'InvalidToken']);
   assert.match(await call(client), /^InvalidToken: /);
+  clock.advance(24 * 3_600_000);
+  assert.equal(await read('/begun'), 'InvalidToken');
   client.close();
 });
 

@@ -157,6 +157,30 @@ test("a user's unfinished requests are limited together", async (t) => {
   for (const client of [first, other]) assert.equal(await outcomeOf(client.send(call.subarray(100))), 'done');
 });
 
+test('frames that wait count toward the limit of their user, however short they are', async (t) => {
+  const { send } = await serve(t, { maxUnfinishedBytesPerUser: 100_000 });
+  const client = send('slow', Buffer.concat([reportOf([], []), Buffer.alloc(4 * 1000)]));
+  assert.match(await outcomeOf(client), /unfinished requests take too much memory/);
+});
+
+test('the unread responses of a connection that is being closed still count', async (t) => {
+  const { server, send, pending, open } = await serve(t, { maxPendingBytes: 64 * MIB, maxBufferedBytes: 24 * MIB });
+  const respond = async () => {
+    await until(() => pending.length > 0);
+    pending.pop()?.fail(failure('IOException', 'x'.repeat(16 * MIB)));
+  };
+  const clients = [await open('eve', concatOf(1, '/s'))];
+  clients[0]?.socket.pause();
+  await respond();
+  clients[0]?.send(Buffer.alloc(4));
+  await until(() => server.stats.malformed === 1);
+  clients.push(send('eve', concatOf(1, '/s')));
+  clients[1]?.socket.pause();
+  await respond();
+  assert.equal(server.stats.malformed, 2);
+  for (const { socket } of clients) socket.destroy();
+});
+
 test('a request may arrive at 1 KiB/s, but a slower one ends its connection, and an idle connection stays', async (t) => {
   const { open, deliver, clock } = await serve(t);
   const call = encodeGetFileInfoCall(1, 'x'.repeat(200_000));

@@ -34,7 +34,7 @@ import { type FlowContext, FlowControl } from './flow-control.js';
 import { TransferGrace } from './transfer-grace.js';
 
 /** The memory of a waiting frame apart from its bytes. */
-const HELD_FRAME_BYTES = 128;
+const HELD_FRAME_BYTES = 256;
 
 /** What a connection needs of its server. `RpcServer` documents the members. */
 export interface RpcServerContext extends FlowContext, AuthorizationContext, DispatchContext {
@@ -86,6 +86,8 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
   /** Calls that have waited in the server's queue, and now wait until the client has read its responses. */
   private resumes: (() => void)[] = [];
   private queued = false;
+  /** True while a connection that is gone still keeps its last responses for the client. */
+  private isLingering = false;
 
   /** @param admission the authentication that the port of this connection requires */
   constructor(server: RpcServerContext, wire: RpcSocket, admission: PortAuthRequirements) {
@@ -127,6 +129,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
 
   closed(): void {
     this.gone = true;
+    this.isLingering = false;
     this.countBuffers();
     this.handshake.dispose();
     this.flow.leave();
@@ -159,6 +162,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
   shutDown(): void {
     if (this.gone) return;
     this.gone = true;
+    this.isLingering = true;
     this.countBuffers();
     this.sendBuffer.end();
     this.flow.readToEnd();
@@ -166,6 +170,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
 
   destroy(): void {
     this.gone = true;
+    this.isLingering = false;
     this.countBuffers();
     this.wire.destroy();
   }
@@ -392,7 +397,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
     if (this.gone) {
       frames.discard();
       this.held.clear();
-      flow.countBuffers(0, 0, 0);
+      flow.countBuffers(0, 0, this.isLingering ? this.sendBuffer.pendingBytes : 0);
     } else
       flow.countBuffers(frames.heldBytes + this.handshake.heldBytes, this.heldFrameBytes, this.sendBuffer.pendingBytes);
   }

@@ -51,8 +51,10 @@ export class FlowControl {
   private loads: UserLoads;
   private load: UserLoad;
   /** This connection's shares of `load`. */
-  private unfinishedBytes = 0;
+  private inputBytes = 0;
   private unreadBytes = 0;
+  /** The part of `inputBytes` that belongs to a request that has not arrived completely. */
+  private unfinishedBytes = 0;
   private pauses = 0;
   private callsThisIteration = 0;
   private bytesThisIteration = 0;
@@ -70,12 +72,12 @@ export class FlowControl {
 
   /** From now on, the connection counts for this user instead of its address. */
   logIn(user: string): void {
-    const { unfinishedBytes, unreadBytes } = this;
+    const { inputBytes, unreadBytes } = this;
     this.share(0, 0);
     this.leave();
     this.loads = this.server.users;
     this.load = this.loads.join(user);
-    this.share(unfinishedBytes, unreadBytes);
+    this.share(inputBytes, unreadBytes);
   }
 
   /** The connection has closed. Its calls count until they end. */
@@ -105,15 +107,16 @@ export class FlowControl {
 
   /** @param heldBytes the memory of complete frames that wait */
   countBuffers(unfinishedBytes: number, heldBytes: number, unreadBytes: number): void {
-    this.share(unfinishedBytes, unreadBytes);
+    this.unfinishedBytes = unfinishedBytes;
+    this.share(unfinishedBytes + heldBytes, unreadBytes);
     const before = this.bufferedBytes;
     this.bufferedBytes = unfinishedBytes + heldBytes + unreadBytes;
     if (this.bufferedBytes !== before) this.server.buffered(this.bufferedBytes - before);
   }
 
-  /** True if this connection has a large unfinished request, and those of its user take too much memory. */
+  /** True if this connection has much input that is not dispatched yet, and that of its user takes too much memory. */
   get hasTooMuchUnfinished(): boolean {
-    if (this.unfinishedBytes <= SMALL_REQUEST_BYTES || this.isPrivileged) return false;
+    if (this.inputBytes <= SMALL_REQUEST_BYTES || this.isPrivileged) return false;
     return this.load.unfinishedBytes > this.server.limits.maxUnfinishedBytesPerUser;
   }
 
@@ -190,10 +193,10 @@ export class FlowControl {
     this.pauses = 0;
   }
 
-  private share(unfinishedBytes: number, unreadBytes: number): void {
-    this.load.unfinishedBytes += unfinishedBytes - this.unfinishedBytes;
+  private share(inputBytes: number, unreadBytes: number): void {
+    this.load.unfinishedBytes += inputBytes - this.inputBytes;
     this.load.unreadBytes += unreadBytes - this.unreadBytes;
-    this.unfinishedBytes = unfinishedBytes;
+    this.inputBytes = inputBytes;
     this.unreadBytes = unreadBytes;
   }
 

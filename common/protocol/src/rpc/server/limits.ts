@@ -43,8 +43,8 @@ export interface RpcLimits {
    */
   readonly maxCallBytesPerUser: number;
   /**
-   * The maximum number of bytes of a user's unfinished requests, and before the login of an address's. The connection
-   * that exceeds it is closed.
+   * The maximum number of bytes of a user's requests that are not dispatched yet, and before the login of an address's.
+   * The connection that exceeds it is closed.
    */
   readonly maxUnfinishedBytesPerUser: number;
   /**

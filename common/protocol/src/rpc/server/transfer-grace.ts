@@ -23,6 +23,8 @@ const WRITER_CALLS: ReadonlySet<string> = new Set<ClientMethod>([
   'updatePipeline',
 ]);
 const MAX_READ_FILES = 128;
+/** Without an end, a connection that is kept open could read every future file at the paths that it has named. */
+const MAX_GRACE_MS = 24 * 3_600_000;
 
 /**
  * Lets a connection finish its transfers, and nothing else, after its token has expired. This is for the token in a
@@ -42,8 +44,9 @@ export class TransferGrace {
 
   /** Must see every call of the connection. Returns an InvalidToken if the token no longer allows it. */
   check({ protocol, name }: RpcMethodEntry, request: unknown): Failure | undefined {
-    const isValid = this.clock.nowMs() <= this.expiresMs;
-    if (protocol === protocols.client.name) {
+    const lateMs = this.clock.nowMs() - this.expiresMs;
+    const isValid = lateMs <= 0;
+    if (protocol === protocols.client.name && lateMs <= MAX_GRACE_MS) {
       if (WRITER_CALLS.has(name)) return undefined;
       if (name === 'getBlockLocations') {
         const path = blake3(Buffer.from((request as { src: string }).src)).join();

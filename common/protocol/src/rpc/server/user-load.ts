@@ -5,7 +5,7 @@ export interface UserLoad {
   /** The calls that wait for their responses, and the bytes of memory that they take. */
   calls: number;
   callBytes: number;
-  /** The memory of requests that have not arrived completely. */
+  /** The memory of requests that have not arrived completely, or wait to be dispatched. */
   unfinishedBytes: number;
   /** The bytes of responses that were not read yet. */
   unreadBytes: number;
