@@ -184,7 +184,7 @@ export class DatanodeService {
     const invalid = checkNames(described) ?? checkPorts(described) ?? this.checkFederates(registration);
     if (invalid !== undefined) return invalid;
     const refused = this.hosts.check(address, described.xferPort, registrationText(described, registration));
-    if (refused !== undefined) return refused;
+    if (refused !== undefined) return this.logRefusal(refused, address, described.xferPort);
     const datanode =
       this.blockTokens.checkDatanodeVersion(described.softwareVersion) ??
       this.blocks.datanodeHandler.register(described, this.clock.monotonicMs());
@@ -354,7 +354,7 @@ export class DatanodeService {
     if (refused === undefined) return undefined;
     const datanode = this.blocks.datanodes.atAddress(address, xferPort);
     if (datanode?.uuid === uuid) this.blocks.expel(datanode);
-    return refused;
+    return this.logRefusal(refused, address, xferPort);
   }
 
   get appliedIndex(): number {
@@ -372,12 +372,17 @@ export class DatanodeService {
 
   /** Logs a refusal of the block manager, and returns the exception for the datanode. */
   private refuse({ message }: Failure, { datanodeID }: DatanodeRegistrationProto, address: string): Failure {
+    return this.logRefusal(failure('IOException', message), address, datanodeID.xferPort);
+  }
+
+  /** Logs the refusal of a datanode, unless another one was logged recently, and returns it. */
+  private logRefusal(refusal: Failure, host: string, port: number): Failure {
     const nowMs = this.clock.monotonicMs();
     if (nowMs - this.loggedMs >= REFUSAL_LOG_MS) {
       this.loggedMs = nowMs;
-      this.logger.warn('rejected a datanode', { host: address, port: datanodeID.xferPort, reason: message });
+      this.logger.warn('rejected a datanode', { host, port, reason: refusal.message });
     }
-    return failure('IOException', message);
+    return refusal;
   }
 
   /**
