@@ -30,6 +30,8 @@ const common = {
   entryPoints: { index: join(DIST, 'index.js'), testing: join(DIST, 'testing/index.js') },
   outdir: join(DIST, 'bundle'),
   bundle: true,
+  // Names and lines stay, so that stack traces are readable.
+  minifySyntax: true,
   platform: 'node',
   target: 'node20',
   logLevel: 'warning',
