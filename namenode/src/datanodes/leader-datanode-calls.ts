@@ -63,7 +63,6 @@ export class LeaderOnlyDatanodeCalls {
       newLengthBytes: request.newLength,
       closeFile: request.closeFile,
       deleteBlock: request.deleteBlock,
-      marksTruncate: true,
       storages: request.newTaragets.map((node, i) => ({
         datanodeUuid: node.datanodeUuid === MISSING_DATANODE_PLACEHOLDER.datanodeUuid ? '' : node.datanodeUuid,
         storageId: request.newTargetStorages[i] ?? '',

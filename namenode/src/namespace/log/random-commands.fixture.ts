@@ -376,7 +376,6 @@ const messages: Messages = {
     newLengthBytes: bytes,
     closeFile: flag,
     deleteBlock: flag,
-    marksTruncate: flag,
     storages,
   }),
 };

@@ -74,8 +74,7 @@ function commitBlockSynchronization(
     let recovered: BlockRow = { ...last, stamp, lengthBytes, state: StoredBlockState.UNDER_CONSTRUCTION };
     if (copyId > 0) recovered = commitTruncateCopy(view, file, edit, last, copyId, stamp, lengthBytes);
     else edit.replace(file.blockCount - 1, last, recovered);
-    if (command.marksTruncate && copyId === 0 && open.truncateBytes >= 0)
-      putXAttrs(view, file, xattrsWithTruncateMark(view.tree, file));
+    if (copyId === 0 && open.truncateBytes >= 0) putXAttrs(view, file, xattrsWithTruncateMark(view.tree, file));
     view.events.blockReopened(recovered.id, stamp, lengthBytes, command.storages);
     // A recovered block counts as complete with any number of replicas. It is re-replicated later.
     if (command.closeFile) edit.commit(file.blockCount - 1, recovered, lengthBytes, true);
