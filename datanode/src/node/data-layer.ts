@@ -2,7 +2,6 @@ import { once } from 'node:events';
 import { assert } from '@rfs/base/assert';
 import { type Address, datanodeOptions as options } from '@rfs/base/config';
 import { BandwidthThrottler } from '@rfs/base/env';
-import { WorkerPool } from '@rfs/base/threads';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
 import {
@@ -217,7 +216,7 @@ export class DataLayer {
       isPeer: (host: string, port: number) => datanodes.has(host, port),
       refused: access.refused,
     };
-    return WorkerPool.start({
+    return env.platform.startWorkers({
       ...{ count, config, clock, log, metrics },
       entry: new URL('./datanode-worker.js', import.meta.url),
       errors: CROSS_THREAD_ERROR_CLASSES,
@@ -264,7 +263,7 @@ export class DataLayer {
     const { diskSet, slowDisks, directories } = this.disks;
     const { datanodeUuid } = directories;
     const { readTimeoutMs: timeoutMs, useHostname } = transferSettings(config);
-    const remote = { user, credentials, clock, random, timeoutMs, useHostname };
+    const remote = { user, credentials, clock, random, network: env.platform.network, timeoutMs, useHostname };
     const isSilent = (uuid: string): boolean => this.silent.some((each) => each.datanodeUuid === uuid);
     this.pool = await BlockPool.open(namespace, acceptsUnverified, namenodes, {
       clock,

@@ -34,6 +34,7 @@ export async function openDisks({ config, env, storageLifecycle, latencies }: Da
 
   const diskSet = new DiskSet({
     ...diskSettings(config),
+    ...env.platform.diskCalls,
     clock,
     onStall: diskStallLogger(log),
     threads,

@@ -3,12 +3,14 @@ import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { Tracer } from '@rfs/base/tracing';
 import type { Credentials } from '@rfs/protocol/rpc';
+import type { DatanodePlatform } from './platform.js';
 
 /** The external dependencies of a datanode. */
 export interface DatanodeEnv {
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
+  readonly platform: DatanodePlatform;
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
   readonly defer: (action: () => void) => void;

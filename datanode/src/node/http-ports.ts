@@ -10,7 +10,6 @@ import {
   renderConfServlet,
 } from '@rfs/base/config';
 import { serveJmx } from '@rfs/base/jmx';
-import { openProcessMetrics } from '@rfs/base/metrics';
 import { createSpnegoVerifier } from '@rfs/protocol/http';
 import { datanodeBeans } from '../endpoints/index.js';
 import { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from '../reports/index.js';
@@ -18,7 +17,7 @@ import { reportNativeAddonStatus } from './addon-status.js';
 import { type DatanodeBaseServices, hostNameOf } from './base-services.js';
 import type { DataLayer } from './data-layer.js';
 import type { Disks } from './disks.js';
-import { resolveHost } from './namenode-discovery.js';
+import { hostResolverOf } from './namenode-discovery.js';
 import type { DatanodeWorkers, MainHttpServices } from './worker-data.js';
 
 /**
@@ -32,12 +31,13 @@ export async function openMainHttpServices(
   data: DataLayer,
   address: () => DatanodeIdentity,
 ): Promise<MainHttpServices> {
-  const { clock, flight } = env;
+  const { clock, flight, platform } = env;
   const { namenodes, counters } = data;
-  const process = await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.dataDirs));
+  const process = await platform.openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.dataDirs));
   reportNativeAddonStatus(metrics, env.log);
   const [hostName, startedMs] = [hostNameOf(config), clock.nowMs()];
   const negotiate = createSpnegoVerifier(config, hostName);
+  const resolveHost = hostResolverOf(platform.network);
   const hosts = await Promise.all([...addressesOf(config).values()].map(({ host }) => resolveHost(host)));
   let beans: ReturnType<typeof datanodeBeans> | undefined;
   const makeBeans = ({ ipcPort, transferPort, infoPort, infoSecurePort }: DatanodeIdentity) =>

@@ -78,7 +78,12 @@ async function listenRpc(
   acls: ServiceAcls,
 ): Promise<RpcServer> {
   const { config, groups, failedLogins } = base;
-  const { clock, log, credentials } = base.env;
+  const {
+    clock,
+    log,
+    credentials,
+    platform: { network },
+  } = base.env;
   const limits = rpcLimitsFrom(config);
   const { authorize } = await Impersonation.open(config, groups, log);
   const security = rpcSecurityOptions(config, {
@@ -96,8 +101,9 @@ async function listenRpc(
     log.warn('closed a connection that sent malformed bytes', { client, message });
   const onFault = (method: string, error: Error): void => log.error('a call triggered a bug', { method, error });
   return new Promise((resolve, reject) => {
-    RpcServer.listen({ host, port, table, clock, limits, authorize, onMalformed, onFault, ...security }, (result) =>
-      result instanceof Error ? reject(result) : resolve(result),
+    RpcServer.listen(
+      { host, port, table, clock, network, limits, authorize, onMalformed, onFault, ...security },
+      (result) => (result instanceof Error ? reject(result) : resolve(result)),
     );
   });
 }

@@ -1,13 +1,12 @@
 import { type Address, formatAddress, parseAddress } from '@rfs/base/address';
-import { resolveUncached } from '@rfs/base/network';
+import type { Network } from '@rfs/base/network';
 
 /** Finds the numeric address of a host; undefined when there is none now. */
 export type HostResolver = (host: string) => Promise<string | undefined>;
 
-export const resolveHost: HostResolver = async (host) => {
-  const found = await resolveUncached(host).catch(() => []);
-  return found[0];
-};
+export function hostResolverOf(network: Network): HostResolver {
+  return async (host) => (await network.resolve(host).catch(() => []))[0];
+}
 
 /**
  * Discovers namenodes that are missing from this datanode's configuration because they were added or have moved.

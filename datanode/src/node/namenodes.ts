@@ -7,7 +7,7 @@ import { NamenodeActor, SchedulingDelayMonitor, type UnopenedDirectoryFailure } 
 import { namenodeAddresses, outboundSourceAddress } from './addresses.js';
 import type { DatanodeBaseServices } from './base-services.js';
 import type { DataLayer } from './data-layer.js';
-import { discoverUnlistedNamenodes, resolveHost } from './namenode-discovery.js';
+import { discoverUnlistedNamenodes, hostResolverOf } from './namenode-discovery.js';
 import { namenodeActorIntervals } from './settings.js';
 
 /** The actors control retries, so the connections have no backoff of their own. */
@@ -34,7 +34,14 @@ export function startNamenodeReporting(
   data: DataLayer,
   failedDirectories: () => readonly UnopenedDirectoryFailure[],
 ): NamenodeConnections {
-  const { clock, random, log, defer, user } = env;
+  const {
+    clock,
+    random,
+    log,
+    defer,
+    user,
+    platform: { network },
+  } = env;
   const { namenodes: pool, counters, cache } = data;
   const times = config.live(namenodeActorIntervals);
   const schedulingDelay = new SchedulingDelayMonitor(clock, random.fork('scheduling delay'));
@@ -67,6 +74,7 @@ export function startNamenodeReporting(
         protocol: protocols.datanode,
         identity: new RpcClientIdentity(random.fork(name)),
         clock,
+        network,
         connectTimeoutMs,
         livenessProbe,
         callTimeoutMs: config.get(options.rpcTimeoutMs),
@@ -115,7 +123,7 @@ export function startNamenodeReporting(
     actor.start();
   };
   const connect = (listed: readonly Address[]): void => {
-    noteNamenodes = discoverUnlistedNamenodes(listed, resolveHost, (address) => {
+    noteNamenodes = discoverUnlistedNamenodes(listed, hostResolverOf(network), (address) => {
       const namenode = formatAddress(address);
       if (stopping || leaves.has(namenode)) return;
       log.info('also connecting to a namenode address that is not in the configuration', { namenode });

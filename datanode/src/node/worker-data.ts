@@ -59,5 +59,9 @@ export interface DatanodeWorkerCalls extends MainToWorkerCalls {
   closeHttp(): Promise<void>;
 }
 
-export type DatanodeWorkers = WorkerPool<MainThreadCalls & HttpCalls, DatanodeWorkerCalls>;
-export type DatanodeWorkerContext = WorkerContext<MainThreadCalls & HttpCalls, WorkerData>;
+export type DatanodeMainCalls = MainThreadCalls & HttpCalls;
+export type DatanodeWorkers = Pick<
+  WorkerPool<DatanodeMainCalls, DatanodeWorkerCalls>,
+  'workers' | 'hangs' | 'choose' | 'listen' | 'handOver' | 'close'
+>;
+export type DatanodeWorkerContext = WorkerContext<DatanodeMainCalls, WorkerData>;

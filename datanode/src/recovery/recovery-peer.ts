@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@rfs/base/env';
 import { Failure, FailureError } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { Network } from '@rfs/base/network';
 import { type DatanodeIDProto, type RecoveringBlockProto, ReplicaStateProto } from '@rfs/protocol/messages';
 import type { Credentials } from '@rfs/protocol/rpc';
 import { callAsync, type MessageOf, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
@@ -54,6 +55,8 @@ export interface RemoteRecoveryPeerOptions {
   readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
+  /** By default that of this machine. */
+  readonly network?: Network;
   readonly timeoutMs: number;
   readonly useHostname: boolean;
 }
@@ -74,6 +77,7 @@ export class RemoteRecoveryPeer implements RecoveryPeer {
       protocol: protocols.interDatanode,
       identity: new RpcClientIdentity(random),
       clock,
+      network: options.network,
       connectTimeoutMs: timeoutMs,
       callTimeoutMs: timeoutMs,
     });

@@ -9,7 +9,8 @@ export { deleteReplica, invalidateReplica, trashDuplicateReplica } from './delet
 export { restoreReplicasFromTrash } from './deleting/restore.js';
 export { ReplicaTrashEmptier } from './deleting/trash-emptier.js';
 export { isMediaError, isSingleFileError } from './disk/disk-errors.js';
-export { DiskSet } from './disk/disk-set.js';
+export { DiskSet, type DiskSetOptions } from './disk/disk-set.js';
+export type { FileCalls, FileStatus } from './disk/file-calls.js';
 export { closeOperationsFor, runFileOperations } from './disk/file-operations.js';
 export type { BlockFile, FileSystem } from './disk/file-system.js';
 export { BACKGROUND_IO_CLIENT } from './disk/file-system.js';
@@ -21,6 +22,7 @@ export {
   subdirOf,
   subdirPath,
 } from './disk/layout.js';
+export { OPEN_FLAGS } from './disk/local-file-system.js';
 export {
   type ChecksumFormat,
   ChecksumType,
@@ -34,6 +36,15 @@ export { isOutOfSpace } from './disk/resource-exhaustion.js';
 export type { DiskSharedMemory } from './disk/scheduler/disk-state.js';
 export type { DiskTimeouts } from './disk/scheduler/io-scheduler.js';
 export { type IoClass, SEEK_EQUIVALENT_BYTES } from './disk/scheduler/policy.js';
+export {
+  CLOSE,
+  OPEN,
+  RENAME,
+  SYNC_DIRECTORY,
+  type SystemCallStep,
+  type SystemCalls,
+  WRITE,
+} from './disk/system-calls.js';
 export { type JobThrottle, waitForJobThrottle } from './jobs/job-throttle.js';
 export { createLocalJobRunner, type ReplicaJobName, type ReplicaJobRunner } from './jobs/jobs.js';
 export { CorruptReplica, type ReplicaVerifyResult } from './jobs/verify.js';

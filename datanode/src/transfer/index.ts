@@ -35,6 +35,6 @@ export { DataConnection, type DataConnectionContext } from './wire/connection.js
 export { OpenDataConnections } from './wire/connections.js';
 export { listenOnDomainSocket, openDomainSocketPeer } from './wire/domain-socket.js';
 export { LoopbackConnection } from './wire/loopback-connection.js';
-export { NodeTransferSocket, tcpTransferNetwork } from './wire/node-sockets.js';
+export { NodeTransferSocket, tcpTransferNetwork, transferNetworkOver } from './wire/node-sockets.js';
 export { ReceiveSegmentPool } from './wire/receive-segments.js';
 export type { TransferNetwork } from './wire/sockets.js';

@@ -7,6 +7,7 @@ import { BandwidthThrottler } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { silentLogger as log } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
+import { systemNetwork } from '@rfs/base/network';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
@@ -201,6 +202,7 @@ export class TransferTestDatanode {
       latencies: latencies.transfers,
       access: testAccessSettings(security),
       bandwidths: { read: 0, write: 0, transfer: 0 },
+      clientNetwork: systemNetwork,
       client: { ...CLIENT_SETTINGS, dataTransferQops: [...(security.qops ?? [])] },
     });
     main.serve(node.worker.calls);

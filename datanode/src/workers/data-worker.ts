@@ -2,6 +2,7 @@ import { assert } from '@rfs/base/assert';
 import { LruCache } from '@rfs/base/collections';
 import { BandwidthThrottler, type Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
+import type { Network } from '@rfs/base/network';
 import type { ThreadChannel } from '@rfs/base/threads';
 import type { Tracer } from '@rfs/base/tracing';
 import type { ClientSettings } from '@rfs/client/settings';
@@ -65,6 +66,7 @@ export interface DataWorkerOptions {
   readonly bandwidths: BandwidthLimits;
   /** For reading from other datanodes. */
   readonly client: ClientSettings;
+  readonly clientNetwork: Network;
   /** The number of finalized replicas whose files all workers together may keep open. */
   readonly keptReplicas: number;
 }
@@ -211,7 +213,9 @@ export class DataWorker {
       balancing: this.throttleOf(shared.balancing),
       shares: new FairShareScheduler(clock, context.network, options.bandwidths, shared.traffic),
       readsWholeBlocks: new LruCache(MAX_REMEMBERED_READERS),
-      internalBlocks: new RemoteBlockReaders(options.client, clock, () => access.newEncryptionKey(poolId)),
+      internalBlocks: new RemoteBlockReaders(options.client, clock, options.clientNetwork, () =>
+        access.newEncryptionKey(poolId),
+      ),
       isPeer: (host, port) => this.isPeer(host, port),
     };
   }

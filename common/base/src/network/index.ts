@@ -2,6 +2,7 @@ export { type ConnectOptions, connectTcp, connectTls, unconnectedSocket } from '
 export { destroyOnDeadPeer } from './dead-peers.js';
 export { httpRequest, httpsAgent } from './http.js';
 export { LISTEN_BACKLOG, type ListeningPort, type ListenOptions, listenOn } from './listen.js';
+export { type AcceptedConnection, type Network, systemNetwork } from './network.js';
 export { ReachabilityLog } from './reachability.js';
 export { resolveUncached, reverseLookup } from './resolver.js';
 export {

@@ -1,3 +1,5 @@
+import type { Clock, Timer } from '../env/index.js';
+import { systemClock } from '../system/index.js';
 import { type ErrorClassesByName, ErrorCodec } from './errors.js';
 
 /** What is needed of a `Worker` or a `MessagePort`. */
@@ -43,18 +45,20 @@ export function withTransferList<T extends object>(value: T, buffers: readonly A
 export class ThreadChannel<Remote> {
   readonly errors: ErrorCodec;
   private readonly port: Port;
+  private readonly clock: Clock;
   private readonly pending = new Map<number, { resolve(value: never): void; reject(error: unknown): void }>();
   /** The requests that came before `serve`. */
   private readonly early: Request[] = [];
   /** The notifications that `notifyLater` has not posted yet. */
   private readonly deferred: Request[] = [];
-  private deferredTimer: NodeJS.Timeout | undefined;
+  private deferredTimer: Timer | undefined;
   private handlers: readonly object[] | undefined;
   private lastId = 0;
   private closedBy: ChannelClosed | undefined;
 
-  constructor(port: Port, errors?: ErrorClassesByName) {
+  constructor(port: Port, errors?: ErrorClassesByName, clock: Clock = systemClock) {
     this.port = port;
+    this.clock = clock;
     this.errors = new ErrorCodec({ ChannelClosed, ...errors });
     port.on('message', (batch) => {
       for (const message of batch) this.receive(message);
@@ -91,10 +95,10 @@ export class ThreadChannel<Remote> {
   notifyLater<K extends keyof Remote & string>(method: K, ...args: ArgumentsOf<Remote[K]>): void {
     if (this.deferred.push([0, method, ...args]) >= MAX_DEFERRED_NOTIFICATIONS) this.flush();
     else
-      this.deferredTimer ??= setTimeout(() => {
+      this.deferredTimer ??= this.clock.setTimer(MAX_DEFERRED_MS, () => {
         this.deferredTimer = undefined;
         this.flush();
-      }, MAX_DEFERRED_MS);
+      });
   }
 
   /** Posts the deferred notifications now. */

@@ -2,6 +2,6 @@
 export { ChannelClosed, channelPair, MAX_DEFERRED_NOTIFICATIONS, ThreadChannel, withTransferList } from './channel.js';
 export { type ChildThreadOrProcess, serveParent, startProcess, startThread } from './child.js';
 export type { ErrorClassesByName } from './errors.js';
-export { WorkerPool } from './pool.js';
+export { WorkerPool, type WorkerPoolOptions } from './pool.js';
 export type { PoolWorker } from './pool-worker.js';
 export { type HandedOffConnection, runWorker, type WorkerContext, type WorkerService } from './worker.js';

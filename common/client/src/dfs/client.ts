@@ -1,6 +1,7 @@
 import { type Address, type Config, clientOptions } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
+import { type Network, systemNetwork } from '@rfs/base/network';
 import type { Tracer } from '@rfs/base/tracing';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import { refusalError } from '@rfs/protocol/exceptions';
@@ -68,6 +69,8 @@ export interface DfsClientOptions {
   readonly credentials?: Credentials | undefined;
   readonly clock: Clock;
   readonly random: Random;
+  /** By default that of this machine. */
+  readonly network?: Network;
   /** The calls and transfers of this client are recorded as children of the tracer's active span. */
   readonly tracer?: Tracer | undefined;
   /** Replicas in this process, which can be read and written without a connection. */
@@ -143,7 +146,7 @@ export class DfsClient {
   private defaults: { readonly value: ServerDefaults; readonly untilMs: number } | undefined;
 
   constructor(options: DfsClientOptions) {
-    const { authority, config, user, realUser, clock, random } = options;
+    const { authority, config, user, realUser, clock, random, network = systemNetwork } = options;
     this.settings = withMinPacketSize(clientSettings(config), options.minPacketBytes ?? 0);
     this.user = user;
     this.credentials = options.credentials;
@@ -161,6 +164,7 @@ export class DfsClient {
       callFrom: options.callFrom,
       clock,
       random,
+      network,
       tracer: this.tracer,
       onLongWait: options.onLongWait,
       linearizableReads: options.linearizableReads,
@@ -177,10 +181,11 @@ export class DfsClient {
     this.encryption = new DfsEncryption(this.namenodes, options, () => this.serverDefaults());
     this.datanodeCaller = {
       user,
+      network,
       withToken: (token) => (this.credentials ?? Credentials.ofClient(config)).withToken(token),
     };
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
-    this.dialer = new DatanodeDialer(this.settings, clock, fetchKey, options.unref);
+    this.dialer = new DatanodeDialer(this.settings, { clock, network }, fetchKey, options.unref);
     this.connections = new DatanodeReadConnections(this.dialer, this.settings, clock);
     this.slowDatanodes = options.slowDatanodes ?? new SlowDatanodes(this.settings.slowReplicaMs, clock);
     // HDFS's tools recognize lease holders by names of this form (DFSClient).

@@ -1,6 +1,7 @@
 import type { Address } from '@rfs/base/config';
 import { type Clock, pause, type Random } from '@rfs/base/env';
 import { type Backoff, backoffDelayMs, isFailure, orThrow } from '@rfs/base/failure';
+import type { Network } from '@rfs/base/network';
 import { type Span, SpanKind, type Tracer } from '@rfs/base/tracing';
 import {
   causesFailover,
@@ -51,6 +52,8 @@ export interface NamenodeGroupOptions {
   readonly callFrom?: string | undefined;
   readonly clock: Clock;
   readonly random: Random;
+  /** By default that of this machine. */
+  readonly network?: Network | undefined;
   /** Undefined when traces are off. */
   readonly tracer?: Tracer | undefined;
   /** Called once when a call has waited for the namenodes for longer than a failover takes. */
@@ -153,6 +156,7 @@ export class NamenodeGroup implements NamenodeCalls {
             protocol: protocols.client,
             identity: this.identity,
             clock,
+            network: options.network,
             connectTimeoutMs: others ? Math.min(settings.connectTimeoutMs, silenceMs) : settings.connectTimeoutMs,
             callTimeoutMs: settings.callTimeoutMs,
             pingMs: settings.pingMs,

@@ -1,6 +1,6 @@
 import type net from 'node:net';
 import type { Clock } from '@rfs/base/env';
-import { connectTcp } from '@rfs/base/network';
+import type { Network } from '@rfs/base/network';
 import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
 import { DATANODE_CONNECT_TIMEOUT_MS } from '@rfs/protocol/transfer';
 import { IdleTimeout } from './idle-timeout.js';
@@ -13,6 +13,12 @@ export interface DataSocketEvents {
    */
   bytes(chunk: Buffer, lent: boolean): boolean;
   closed(error: Error | null): void;
+}
+
+/** What connections to datanodes run on. */
+export interface DialEnv {
+  readonly clock: Clock;
+  readonly network: Network;
 }
 
 /** The methods that a writer needs for its connection to a datanode. */
@@ -59,10 +65,10 @@ export class DataSocket implements DatanodeWriteConnection {
   private failed: Error | null = null;
 
   /** Use {@link dialDatanode}. */
-  constructor(host: string, port: number, timeoutMs: number, clock: Clock, handler: DataSocketEvents) {
+  constructor(host: string, port: number, timeoutMs: number, { clock, network }: DialEnv, handler: DataSocketEvents) {
     this.idleTimeout = new IdleTimeout(clock, (error) => this.destroy(error));
     this.handler = handler;
-    this.socket = connectTcp({
+    this.socket = network.connect({
       host,
       port,
       timeoutMs,
@@ -201,7 +207,7 @@ export function dialDatanode(
   host: string,
   port: number,
   timeoutMs: number,
-  clock: Clock,
+  env: DialEnv,
   events: DataSocketEvents,
   signal?: AbortSignal,
 ): Promise<DataSocket | Error> {
@@ -212,7 +218,7 @@ export function dialDatanode(
       // Under Jest, an error of Node.js is no instance of this realm's Error.
       closed: (error) => resolve(new Error(error?.message ?? 'the connection was closed', { cause: error })),
     };
-    const socket = new DataSocket(host, port, connectMs, clock, attempt);
+    const socket = new DataSocket(host, port, connectMs, env, attempt);
     const detach = socket.destroyOnAbort(signal);
     socket.whenConnected(() => {
       detach();

@@ -1,9 +1,8 @@
-import type { Clock } from '@rfs/base/env';
 import type { DataEncryptionKeyProto, DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
 import { DataTransferHandshakeRefused, type DataTransferLogin, encryptionKeyLogin } from '@rfs/protocol/sasl';
 import { blockTokenLogin } from '@rfs/protocol/tokens';
 import type { ClientSettings } from '../settings/index.js';
-import { type DataSocket, type DataSocketEvents, dialDatanode } from './data-socket.js';
+import { type DataSocket, type DataSocketEvents, type DialEnv, dialDatanode } from './data-socket.js';
 import { dialWithSaslHandshake } from './handshake.js';
 
 /** Gets a key for the encrypted handshake; undefined when the cluster has no dfs.encrypt.data.transfer. */
@@ -18,15 +17,15 @@ interface CachedKey {
 /** Opens connections to the data ports of one cluster, with the handshake that it requires (SaslDataTransferClient). */
 export class DatanodeDialer {
   private readonly settings: ClientSettings;
-  private readonly clock: Clock;
+  private readonly env: DialEnv;
   private readonly fetchKey: EncryptionKeySource;
   private readonly unref: boolean;
   private cached: CachedKey | undefined;
 
   /** @param unref true when the connections must not keep the process alive */
-  constructor(settings: ClientSettings, clock: Clock, fetchKey: EncryptionKeySource, unref = false) {
+  constructor(settings: ClientSettings, env: DialEnv, fetchKey: EncryptionKeySource, unref = false) {
     this.settings = settings;
-    this.clock = clock;
+    this.env = env;
     this.fetchKey = fetchKey;
     this.unref = unref;
   }
@@ -59,7 +58,7 @@ export class DatanodeDialer {
     if (login instanceof Error) return login;
     const host = useDatanodeHostname ? node.hostName : node.ipAddr;
     const dial = async (first: DataSocketEvents) => {
-      const socket = await dialDatanode(host, node.xferPort, socketTimeoutMs, this.clock, first, signal);
+      const socket = await dialDatanode(host, node.xferPort, socketTimeoutMs, this.env, first, signal);
       if (this.unref && !(socket instanceof Error)) socket.unref();
       return socket;
     };
@@ -81,7 +80,7 @@ export class DatanodeDialer {
 
   /** A key is used for half of its lifetime. */
   private async encryptionKey(): Promise<DataEncryptionKeyProto | undefined> {
-    const nowMs = this.clock.nowMs();
+    const nowMs = this.env.clock.nowMs();
     if (this.cached !== undefined && nowMs < this.cached.untilMs) return this.cached.key;
     const fresh = { key: this.fetchKey(), untilMs: nowMs + this.settings.serverDefaultsValidityMs };
     this.cached = fresh;

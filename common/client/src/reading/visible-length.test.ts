@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { clientOptions, loadConfig } from '@rfs/base/config';
+import { systemNetwork } from '@rfs/base/network';
 import { systemClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
@@ -52,7 +53,7 @@ async function concluded(responses: readonly Reply[], writtenBytes = 0): Promise
   };
   const response = await fetchVisibleLength(
     block,
-    { user: 'reader', withToken: () => assert.fail('there is no token') },
+    { network: systemNetwork, user: 'reader', withToken: () => assert.fail('there is no token') },
     SETTINGS,
     systemClock,
   );

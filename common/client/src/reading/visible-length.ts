@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Network } from '@rfs/base/network';
 import { seededRandom } from '@rfs/base/system';
 import type { DatanodeIDProto, LocatedBlockProto, TokenProto } from '@rfs/protocol/messages';
 import { type Credentials, callAsync, protocols, RpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
@@ -19,6 +20,7 @@ type ReplicaLength = LastBlockLength | { readonly kind: 'none' };
 /** Who calls the RPC port of datanodes. */
 export interface DatanodeRpcIdentity {
   readonly user: string;
+  readonly network: Network;
   /** The credentials for a login with a block token. */
   withToken(token: TokenProto): Credentials;
 }
@@ -72,6 +74,7 @@ async function request(
         protocol: protocols.clientDatanode,
         identity,
         clock,
+        network: caller.network,
         connectTimeoutMs: Math.min(TIMEOUT_MS, settings.connectTimeoutMs),
         callTimeoutMs: TIMEOUT_MS,
       },

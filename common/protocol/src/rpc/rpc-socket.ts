@@ -1,14 +1,12 @@
-import net from 'node:net';
+import type net from 'node:net';
 import { TLSSocket } from 'node:tls';
 import { stripIpv4MappedPrefix } from '@rfs/base/address';
 import {
+  type AcceptedConnection,
   type ConnectOptions,
-  connectTcp,
   connectTls,
-  destroyOnDeadPeer,
   type ListeningPort,
-  listenOn,
-  rewrapSocketWithReadBuffer,
+  type Network,
 } from '@rfs/base/network';
 import { explainTlsError, type RpcTlsOptions, TlsAcceptor } from './tls.js';
 
@@ -65,22 +63,28 @@ export interface RpcDialOptions extends Omit<ConnectOptions, 'onread'> {
 
 /** Opens a port. `accept` gets each new connection and returns the handler of its events. */
 export function listenForRpc(
+  network: Network,
   { host, port, backlog, noDelay, tls }: RpcListenOptions,
   accept: (wire: RpcSocket) => RpcSocketEvents,
   done: (result: ListeningPort | Error) => void,
 ): void {
   const acceptor = tls && new TlsAcceptor(tls);
-  const server = net.createServer({ noDelay, pauseOnConnect: true }, (accepted) => {
+  const onConnection = (open: AcceptedConnection): void => {
     const wire = new TcpRpcSocket();
-    const socket = acceptor ? accepted : rewrapSocketWithReadBuffer(accepted, { onread: wire.onread });
-    wire.use(destroyOnDeadPeer(socket));
+    const accepted = open(acceptor ? undefined : wire.onread);
+    wire.use(accepted);
     // The server's limits for new connections apply from here on, so they cover the handshake of TLS too.
     wire.attach(accept(wire));
     if (acceptor) acceptor.accept(accepted, (secured) => wire.continueOn(secured));
     else wire.resume();
-  });
-  server.once('close', () => acceptor?.close());
-  listenOn(server, { host, port, backlog }).then(done, done);
+  };
+  network.listen({ host, port, backlog, noDelay }, onConnection).then((opened) => {
+    const close = (): void => {
+      opened.close();
+      acceptor?.close();
+    };
+    done({ ...opened, close });
+  }, done);
 }
 
 /**
@@ -88,13 +92,14 @@ export function listenForRpc(
  * is called.
  */
 export function dialRpc(
+  network: Network,
   { tls, unref, ...target }: RpcDialOptions,
   events: RpcSocketEvents,
   opened: () => void,
 ): RpcSocket {
   const wire = new TcpRpcSocket();
   const options = { ...target, onread: wire.onread };
-  const socket = tls ? connectTls(options, tls.connectOptions()) : connectTcp(options);
+  const socket = tls ? connectTls(options, tls.connectOptions()) : network.connect(options);
   socket.once(tls ? 'secureConnect' : 'connect', opened);
   if (unref) socket.unref();
   wire.use(socket);
@@ -102,11 +107,6 @@ export function dialRpc(
   // Nobody listens for 'data' events, but only a socket that is read from notices that the other end has closed.
   wire.resume();
   return wire;
-}
-
-/** Runs `action` after all input of this event-loop iteration has been handled. */
-export function atEndOfEventLoopIteration(action: () => void): void {
-  setImmediate(action);
 }
 
 /** Usually more than the kernel returns in one read. */

@@ -1,5 +1,5 @@
-import fs from 'node:fs';
 import type { Disk } from './disk.js';
+import type { FileCalls, FileStatus } from './file-calls.js';
 import {
   BACKGROUND_IO_CLIENT,
   type BlockFile,
@@ -46,7 +46,13 @@ export class DiskFile implements BlockFile {
   }
 
   read(into: Uint8Array, position: number, done: ReadCallback, client = this.client): void {
-    this.submit('read', client, into.length, (respond) => readFully(this.descriptor, into, position, respond), done);
+    this.submit(
+      'read',
+      client,
+      into.length,
+      (respond) => readFully(this.calls, this.descriptor, into, position, respond),
+      done,
+    );
   }
 
   readCached(into: Uint8Array, position: number): number {
@@ -93,15 +99,15 @@ export class DiskFile implements BlockFile {
       if (error !== null || writeBehind === null) done(error);
       else writeBehind.whenSettled(() => done(writeBehind.failure));
     };
-    this.submit<void>('sync', client, 0, (respond) => fs.fdatasync(this.descriptor, respond), synced);
+    this.submit<void>('sync', client, 0, (respond) => this.calls.fdatasync(this.descriptor, respond), synced);
   }
 
   truncate(lengthBytes: number): Promise<void> {
-    return this.runMetadata((respond) => fs.ftruncate(this.descriptor, lengthBytes, respond));
+    return this.runMetadata((respond) => this.calls.ftruncate(this.descriptor, lengthBytes, respond));
   }
 
   async sizeBytes(): Promise<number> {
-    return (await this.runMetadata<fs.Stats>((respond) => fs.fstat(this.descriptor, respond))).size;
+    return (await this.runMetadata<FileStatus>((respond) => this.calls.fstat(this.descriptor, respond))).size;
   }
 
   /**
@@ -116,6 +122,10 @@ export class DiskFile implements BlockFile {
     if (disk.scheduler.failure !== null) return;
     if (use === 'write') await this.runMetadata(disk.startOf([[CLOSE, descriptor]]));
     if (writeBehind?.failure) throw writeBehind.failure;
+  }
+
+  private get calls(): FileCalls {
+    return this.disk.context.fileCalls;
   }
 
   private whenIdle(action: () => void): void {
@@ -154,10 +164,11 @@ export class DiskFile implements BlockFile {
 }
 
 /** Reads until `into` is full or the file ends. */
-function readFully(descriptor: number, into: Uint8Array, position: number, done: ReadCallback): void {
-  fs.read(descriptor, into, 0, into.length, position, (error, count) => {
+function readFully(calls: FileCalls, descriptor: number, into: Uint8Array, position: number, done: ReadCallback): void {
+  calls.read(descriptor, into, position, (error, count) => {
     if (error !== null) done(error, 0);
     else if (count === into.length || count === 0) done(null, count);
-    else readFully(descriptor, into.subarray(count), position + count, (later, rest) => done(later, count + rest));
+    else
+      readFully(calls, descriptor, into.subarray(count), position + count, (later, rest) => done(later, count + rest));
   });
 }

@@ -1,8 +1,9 @@
 import { addon } from '@rfs/base/system';
 import { DEFAULT_IO_CLIENT, Disk, type DiskContext } from './disk.js';
 import { DiskFile } from './disk-file.js';
+import { type FileCalls, nodeFileCalls } from './file-calls.js';
 import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from './file-system.js';
-import { createLocalFileSystem, deferToEndOfLoopIteration } from './local-file-system.js';
+import { createLocalFileSystem } from './local-file-system.js';
 import { portableSystemCalls } from './portable-calls.js';
 import { type DiskSharedMemory, newDiskSharedMemory } from './scheduler/disk-state.js';
 import { IoScheduler, type IoSchedulerOptions } from './scheduler/io-scheduler.js';
@@ -17,6 +18,8 @@ export interface DiskSetOptions extends IoSchedulerOptions {
   readonly syncsBehindWrites?: DiskContext['syncsBehindWrites'];
   /** The default is the native addon, or else the portable implementation. */
   readonly calls?: SystemCalls;
+  /** The default is `node:fs`. */
+  readonly fileCalls?: FileCalls;
 }
 
 /** One in this many threads is not used for disks, because other tasks such as name lookups need threads too. */
@@ -35,12 +38,15 @@ export class DiskSet {
   private readonly disks: Disk[] = [];
 
   constructor(options: DiskSetOptions) {
-    const { calls = addon ?? portableSystemCalls, syncsBehindWrites } = options;
+    const { calls = addon ?? portableSystemCalls, fileCalls = nodeFileCalls, syncsBehindWrites } = options;
     this.options = options;
-    this.context = { calls, syncsBehindWrites, isServing: false, endOfIteration: deferToEndOfLoopIteration };
+    this.context = { calls, fileCalls, syncsBehindWrites, isServing: false };
     const diskOf = (path: string) => this.diskOf(path);
-    this.files = { ...createLocalFileSystem(diskOf, DEFAULT_IO_CLIENT), addDisk: (directory) => this.add(directory) };
-    this.backgroundFiles = createLocalFileSystem(diskOf, BACKGROUND_IO_CLIENT);
+    this.files = {
+      ...createLocalFileSystem(diskOf, fileCalls, DEFAULT_IO_CLIENT),
+      addDisk: (directory) => this.add(directory),
+    };
+    this.backgroundFiles = createLocalFileSystem(diskOf, fileCalls, BACKGROUND_IO_CLIENT);
   }
 
   /** The shared state of all disks, in the order in which they were added. */

@@ -1,3 +1,4 @@
+import type { FileCalls } from './file-calls.js';
 import type { IoCallback, IoRequest, IoScheduler } from './scheduler/io-scheduler.js';
 import { CLOSE, type SystemCallStep, type SystemCalls, systemCallError } from './system-calls.js';
 
@@ -7,11 +8,11 @@ export const DEFAULT_IO_CLIENT = '/datanode';
 /** What all disks of a thread have in common. */
 export interface DiskContext {
   readonly calls: SystemCalls;
+  readonly fileCalls: FileCalls;
   /** dfs.datanode.sync.behind.writes. If it is undefined, it depends on the other users of a disk. */
   readonly syncsBehindWrites: boolean | undefined;
   /** False during startup. Transfers then wait for a stalled disk, because no client waits for them. */
   isServing: boolean;
-  endOfIteration(action: () => void): void;
 }
 
 /** One disk, as one thread uses it. */
@@ -44,7 +45,7 @@ export class Disk {
   /** Closes a file that was only read. PERF: one request closes all such files of an event-loop iteration. */
   closeLater(descriptor: number): void {
     if (this.unclosed.push(descriptor) > 1) return;
-    this.context.endOfIteration(() => {
+    this.context.fileCalls.endOfIteration(() => {
       const start = this.startOf(this.unclosed.splice(0).map((each) => [CLOSE, each]));
       // Closing a file that was only read cannot lose data.
       const done = () => undefined;

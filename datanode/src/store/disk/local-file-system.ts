@@ -1,13 +1,12 @@
 import fs from 'node:fs';
-import fsp from 'node:fs/promises';
 import { resolve as absolute, dirname } from 'node:path';
 import { unreachable } from '@rfs/base/assert';
 import { pushAll } from '@rfs/base/collections';
-import { catchFileNotFound, descriptorLimit, lockDirectory } from '@rfs/base/disk';
+import { catchFileNotFound } from '@rfs/base/disk';
 import { pause } from '@rfs/base/env';
-import { bootId } from '@rfs/base/system';
 import type { Disk } from './disk.js';
 import { DiskFile } from './disk-file.js';
+import type { FileCalls, FileStatus } from './file-calls.js';
 import { rollBackFileOperations } from './file-operations.js';
 import {
   BACKGROUND_IO_CLIENT,
@@ -20,10 +19,9 @@ import {
 import { isOutOfDescriptors } from './resource-exhaustion.js';
 import type { IoCallback } from './scheduler/io-scheduler.js';
 import type { IoClass } from './scheduler/policy.js';
-import { syncFileSystem } from './sync-file-system.js';
 import { CLOSE, OPEN, RENAME, SYNC_DIRECTORY, type SystemCallStep, systemCallError } from './system-calls.js';
 
-const OPEN_FLAGS: Record<OpenMode, number> = {
+export const OPEN_FLAGS: Record<OpenMode, number> = {
   read: fs.constants.O_RDONLY,
   update: fs.constants.O_RDWR,
   create: fs.constants.O_RDWR | fs.constants.O_CREAT | fs.constants.O_TRUNC,
@@ -36,17 +34,12 @@ const STATS_AT_ONCE = 64;
 const OUT_OF_FILES_TRIES = 20;
 const OUT_OF_FILES_PAUSE_MS = 100;
 
-/** Calls `action` at the end of the event-loop iteration. */
-export function deferToEndOfLoopIteration(action: () => void): void {
-  setImmediate(action);
-}
-
 /**
  * The file system of this machine. Each operation goes through the scheduler of its disk.
  * @param diskOf finds the disk that contains a path
  * @param client the client of all operations that name none
  */
-export function createLocalFileSystem(diskOf: (path: string) => Disk, client: string): FileSystem {
+export function createLocalFileSystem(diskOf: (path: string) => Disk, calls: FileCalls, client: string): FileSystem {
   const classOf = (foreground: IoClass): IoClass => (client === BACKGROUND_IO_CLIENT ? 'background' : foreground);
   const submit = async <T>(path: string, start: (respond: IoCallback<T>) => void, foreground: IoClass): Promise<T> => {
     const disk = diskOf(path);
@@ -63,7 +56,7 @@ export function createLocalFileSystem(diskOf: (path: string) => Disk, client: st
         ),
       foreground,
     );
-  const stat = (path: string) => run(path, () => fsp.stat(path));
+  const stat = (path: string) => submit<FileStatus>(path, (respond) => calls.stat(path, respond), 'metadata');
 
   /** Files that are opened together must have the same mode. No operation may be running on a file that is closed. */
   const inOrder = async (steps: readonly FileOperation[]): Promise<BlockFile[]> => {
@@ -82,60 +75,56 @@ export function createLocalFileSystem(diskOf: (path: string) => Disk, client: st
   };
 
   const files: FileSystem = {
-    endOfIteration: deferToEndOfLoopIteration,
+    endOfIteration: calls.endOfIteration,
     inOrder,
     open: async (path, mode) => (await inOrder([{ kind: 'open', path, mode }]))[0]!,
-    list: (directory) => run(directory, () => catchFileNotFound(fsp.readdir(directory), [])),
+    list: (directory) => run(directory, () => catchFileNotFound(calls.readdir(directory), [])),
     makeDirectory: (directory, mode) => run(directory, () => makeDirectory(diskOf(directory), directory, mode)),
-    rename: (from, to) => submit<void>(from, (respond) => fs.rename(from, to, respond), 'metadata'),
+    rename: (from, to) => submit<void>(from, (respond) => calls.rename(from, to, respond), 'metadata'),
     remove: (path) =>
       catchFileNotFound(
-        submit<void>(path, (respond) => fs.unlink(path, respond), 'metadata').then(() => true),
+        submit<void>(path, (respond) => calls.unlink(path, respond), 'metadata').then(() => true),
         false,
       ),
     // A recursive fs.rm would occupy one thread for each entry.
     async removeTree(path) {
-      const isDirectory = run(path, () => fsp.lstat(path)).then((stats) => stats.isDirectory());
+      const isDirectory = run(path, () => calls.isDirectory(path));
       if (!(await catchFileNotFound(isDirectory, false))) return void (await files.remove(path));
       for (const name of await files.list(path)) await files.removeTree(`${path}/${name}`);
-      await run(path, () => catchFileNotFound(fsp.rmdir(path), undefined));
+      await run(path, () => catchFileNotFound(calls.rmdir(path), undefined));
     },
-    sizeBytes: async (path) => (await catchFileNotFound<fs.Stats | null>(stat(path), null))?.size ?? null,
+    sizeBytes: async (path) => (await catchFileNotFound<FileStatus | null>(stat(path), null))?.size ?? null,
     async stats(paths) {
       const found: (FileStats | null)[] = [];
       while (found.length < paths.length) {
         const some = paths.slice(found.length, found.length + STATS_AT_ONCE);
-        pushAll(found, await submit<(FileStats | null)[]>(some[0]!, (respond) => statAll(some, respond), 'metadata'));
+        pushAll(
+          found,
+          await submit<(FileStats | null)[]>(some[0]!, (respond) => statAll(calls, some, respond), 'metadata'),
+        );
       }
       return found;
     },
     linkCount: async (path) => (await stat(path)).nlink,
-    fileId: (path) =>
-      catchFileNotFound(
-        run(path, () => fsp.stat(path, { bigint: true })).then(({ dev, ino }): string | null => `${dev}:${ino}`),
-        null,
-      ),
-    link: (from, to) => run(from, () => fsp.link(from, to)),
-    setSticky: (path) => run(path, async () => fsp.chmod(path, ((await fsp.stat(path)).mode & 0o7777) | STICKY)),
+    fileId: (path) => run(path, () => catchFileNotFound<string | null>(calls.fileId(path), null)),
+    link: (from, to) => run(from, () => calls.link(from, to)),
+    setSticky: (path) => run(path, () => calls.changeMode(path, (mode) => mode | STICKY)),
     isSticky: async (path) => ((await stat(path)).mode & STICKY) !== 0,
-    readAll: (path) => run(path, () => catchFileNotFound<Buffer | null>(fsp.readFile(path), null)),
-    replace: (path, content) => run(path, () => replace(path, content)),
+    readAll: (path) => run(path, () => catchFileNotFound<Buffer | null>(calls.readFile(path), null)),
+    replace: (path, content) => run(path, () => calls.replace(path, content)),
     syncDirectory: async (directory) =>
       submit(directory, diskOf(directory).startOf([[SYNC_DIRECTORY, directory]]), 'sync'),
-    syncFileSystem,
-    async space(directory) {
-      const { blocks, bfree, bavail, bsize } = await run(directory, () => fsp.statfs(directory));
-      return { totalBytes: blocks * bsize, freeBytes: bfree * bsize, availableBytes: bavail * bsize };
-    },
+    syncFileSystem: calls.syncFileSystem,
+    space: (directory) => run(directory, () => calls.space(directory)),
     isResponsive: (directory) => diskOf(directory).scheduler.stall === null,
     async lock(path) {
       const { scheduler } = diskOf(path);
-      const lock = await run(path, () => lockDirectory(path));
+      const lock = await run(path, () => calls.lock(path));
       // If the disk has failed, its lock is released when the process exits.
       return { release: async () => void (scheduler.failure ?? (await run(path, () => lock.release()))) };
     },
-    bootId: async () => bootId(),
-    descriptorLimit,
+    bootId: calls.bootId,
+    descriptorLimit: calls.descriptorLimit,
   };
   return files;
 }
@@ -197,9 +186,9 @@ async function retryingShortage<T>({ scheduler }: Disk, operation: () => Promise
 }
 
 async function makeDirectory(disk: Disk, directory: string, mode: number | undefined): Promise<void> {
-  const first = await fsp.mkdir(directory, { recursive: true });
-  // A synchronous call to a stalled disk would block the timer that fails the disk.
-  if (mode !== undefined && ((await fsp.stat(directory)).mode & 0o7777) !== mode) await fsp.chmod(directory, mode);
+  const { fileCalls } = disk.context;
+  const first = await fileCalls.mkdir(directory);
+  if (mode !== undefined) await fileCalls.changeMode(directory, () => mode);
   if (first === undefined) return;
   // Sync the new ancestors too. Losing any of them would lose a synced replica.
   const syncs: SystemCallStep[] = [];
@@ -210,9 +199,9 @@ async function makeDirectory(disk: Disk, directory: string, mode: number | undef
 }
 
 /** PERF: at startup there are millions of calls, and callbacks cost a third of what promises cost. */
-function statAll(paths: readonly string[], done: IoCallback<(FileStats | null)[]>): void {
+function statAll(calls: FileCalls, paths: readonly string[], done: IoCallback<(FileStats | null)[]>): void {
   const found: (FileStats | null)[] = [];
-  const take = (error: NodeJS.ErrnoException | null, stats: fs.Stats): void => {
+  const take = (error: NodeJS.ErrnoException | null, stats: FileStatus): void => {
     found.push(
       error === null
         ? { sizeBytes: stats.size, links: stats.nlink, modifiedMs: stats.mtimeMs, changedMs: stats.ctimeMs }
@@ -220,25 +209,7 @@ function statAll(paths: readonly string[], done: IoCallback<(FileStats | null)[]
     );
     if (error !== null && error.code !== 'ENOENT') done(error, found);
     else if (found.length === paths.length) done(null, found);
-    else fs.stat(paths[found.length]!, take);
+    else calls.stat(paths[found.length]!, take);
   };
-  fs.stat(paths[0]!, take);
-}
-
-async function replace(path: string, content: Uint8Array | string): Promise<void> {
-  const staged = `${path}.tmp`;
-  try {
-    const handle = await fsp.open(staged, 'w', 0o644);
-    try {
-      await handle.writeFile(content);
-      await handle.datasync();
-    } finally {
-      await handle.close();
-    }
-    await fsp.rename(staged, path);
-  } catch (error) {
-    // On a full disk, a partly written file must not stay.
-    await fsp.rm(staged, { force: true });
-    throw error;
-  }
+  calls.stat(paths[0]!, take);
 }

@@ -1,4 +1,5 @@
 import type { Clock } from '@rfs/base/env';
+import type { Network } from '@rfs/base/network';
 import { blockChecksumRequest, requestChecksum } from '@rfs/client/checksums';
 import { DatanodeDialer } from '@rfs/client/network';
 import { BlockReader, DatanodeReadConnections, StripeReader, type StripeReaderOptions } from '@rfs/client/reading';
@@ -27,10 +28,15 @@ export class RemoteBlockReaders {
   private readonly connections: DatanodeReadConnections;
 
   /** @param encryptionKey returns undefined without dfs.encrypt.data.transfer */
-  constructor(settings: ClientSettings, clock: Clock, encryptionKey: () => DataEncryptionKeyProto | undefined) {
+  constructor(
+    settings: ClientSettings,
+    clock: Clock,
+    network: Network,
+    encryptionKey: () => DataEncryptionKeyProto | undefined,
+  ) {
     this.settings = settings;
     this.clock = clock;
-    this.dialer = new DatanodeDialer(settings, clock, async () => encryptionKey());
+    this.dialer = new DatanodeDialer(settings, { clock, network }, async () => encryptionKey());
     this.connections = new DatanodeReadConnections(this.dialer, settings, clock);
   }
 

@@ -1,6 +1,6 @@
 import type net from 'node:net';
 import { stripIpv4MappedPrefix } from '@rfs/base/address';
-import { connectTcp, socketDescriptorOf } from '@rfs/base/network';
+import { type Network, socketDescriptorOf, systemNetwork } from '@rfs/base/network';
 import { sendFile, sendNonBlocking, setReceiveLowWatermark } from '@rfs/base/system';
 import type { HandedOffConnection } from '@rfs/base/threads';
 import { ConnectionLost } from './connection-lost.js';
@@ -148,23 +148,28 @@ export class NodeTransferSocket implements TransferSocket {
   }
 }
 
-/** The TCP network of this machine. */
-export const tcpTransferNetwork: TransferNetwork = {
-  endOfIteration: () => new Promise((resolve) => setImmediate(resolve)),
-  deadline(delayMs, action) {
-    const timer = setTimeout(action, delayMs);
-    return { renew: () => timer.refresh(), cancel: () => clearTimeout(timer) };
-  },
-  connect(host, port, timeoutMs, use) {
-    return new Promise<TransferSocket>((resolve, reject) => {
-      const wrapper = new NodeTransferSocket(use);
-      const socket = connectTcp({ host, port, timeoutMs, allowHalfOpen: true, onread: wrapper.onread() });
-      socket.once('error', reject);
-      socket.once('connect', () => {
-        socket.removeListener('error', reject);
-        wrapper.attach(socket);
-        resolve(wrapper);
+/** The data transfer protocol's use of `network`. */
+export function transferNetworkOver(network: Network): TransferNetwork {
+  return {
+    endOfIteration: () => new Promise((resolve) => network.atEndOfIteration(resolve)),
+    deadline(delayMs, action) {
+      const timer = setTimeout(action, delayMs);
+      return { renew: () => timer.refresh(), cancel: () => clearTimeout(timer) };
+    },
+    connect(host, port, timeoutMs, use) {
+      return new Promise<TransferSocket>((resolve, reject) => {
+        const wrapper = new NodeTransferSocket(use);
+        const socket = network.connect({ host, port, timeoutMs, allowHalfOpen: true, onread: wrapper.onread() });
+        socket.once('error', reject);
+        socket.once('connect', () => {
+          socket.removeListener('error', reject);
+          wrapper.attach(socket);
+          resolve(wrapper);
+        });
       });
-    });
-  },
-};
+    },
+  };
+}
+
+/** The TCP network of this machine. */
+export const tcpTransferNetwork = transferNetworkOver(systemNetwork);

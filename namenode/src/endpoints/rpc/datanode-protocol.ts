@@ -23,7 +23,7 @@ export function addDatanodeProtocol(
   service: DatanodeService,
   changes: LeaderOnlyDatanodeCalls,
   writers: BlockWriterCheck,
-  racks: ClusterTopology,
+  racks: Pick<ClusterTopology, 'resolve' | 'retryIfUnknown'>,
   gate: ServicePolicy,
 ): void {
   const inOrder =

@@ -1,4 +1,4 @@
-import { startDatanode } from '@rfs/datanode/node';
+import { startDatanode, systemPlatform } from '@rfs/datanode/node';
 import { startDaemonWithFlight } from '@rfs/flight/listener';
 import type { Command } from '../contract/index.js';
 import {
@@ -24,7 +24,7 @@ export const datanodeCommand: Command = {
     const code = await runInForeground(
       (end) =>
         startDaemonWithFlight(config, env.log, (flight) =>
-          startDatanode(config, { ...env, reread, threads, shutDown: end, flight }),
+          startDatanode(config, { ...env, platform: systemPlatform, reread, threads, shutDown: end, flight }),
         ),
       (error) => `rfs datanode: ${explainStartFailure(error, TABLE, config)}`,
       env.clock,

@@ -1,6 +1,7 @@
 import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Timer } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
+import { type Network, systemNetwork } from '@rfs/base/network';
 import { causesFailover, failure, failureFromRemote, type HdfsFailure } from '../../exceptions/index.js';
 import type { RpcSaslProto, UserInformationProto } from '../../messages/index.js';
 import { SaslError } from '../../sasl/index.js';
@@ -20,7 +21,7 @@ import {
 } from '../handshake/index.js';
 import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
 import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
-import { atEndOfEventLoopIteration, dialRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
+import { dialRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
 import { SendBuffer } from '../send-buffer.js';
 import { mutualTlsOptions, TlsHandshakeError } from '../tls.js';
 import { MethodHeaderCache } from './method-headers.js';
@@ -47,6 +48,7 @@ const RARE_MS = 1000;
  */
 export class RpcClient implements RpcCaller, RpcSocketEvents {
   readonly options: RpcClientOptions;
+  private readonly network: Network;
   private readonly wire: RpcSocket;
   private readonly sendBuffer: SendBuffer;
   private readonly frames: FrameReader;
@@ -72,6 +74,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
 
   private constructor(options: RpcClientOptions, done: (result: RpcClient | HdfsFailure) => void) {
     this.options = options;
+    this.network = options.network ?? systemNetwork;
     this.onConnected = done;
     this.lastReceivedMs = options.clock.monotonicMs();
     this.frames = new FrameReader(this, options.maxFrameBytes ?? 128 * 1024 * 1024);
@@ -80,7 +83,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
     const tls = secret?.tls ?? (certificate && mutualTlsOptions(certificate));
     const timeouts = { timeoutMs: this.connectTimeoutMs, handshakeTimeoutMs: options.handshakeTimeoutMs };
     const target = { host, port, localAddress, avoidsIpv6, tls, unref, clock, ...timeouts };
-    this.wire = dialRpc(target, this, () => this.opened());
+    this.wire = dialRpc(this.network, target, this, () => this.opened());
     this.sendBuffer = new SendBuffer(this.wire, () => undefined);
   }
 
@@ -339,7 +342,7 @@ export class RpcClient implements RpcCaller, RpcSocketEvents {
     this.sendBuffer.written();
     if (this.flushing) return;
     this.flushing = true;
-    atEndOfEventLoopIteration(() => {
+    this.network.atEndOfIteration(() => {
       this.flushing = false;
       if (this.ended === null) this.sendBuffer.flush();
     });

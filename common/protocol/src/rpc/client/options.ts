@@ -1,4 +1,5 @@
 import type { Clock } from '@rfs/base/env';
+import type { Network } from '@rfs/base/network';
 import type { Span } from '@rfs/base/tracing';
 import type { HdfsFailure } from '../../exceptions/index.js';
 import type { Credentials } from '../credentials.js';
@@ -21,6 +22,8 @@ export interface RpcClientOptions {
   readonly protocol: { readonly name: string };
   readonly identity: RpcClientIdentity;
   readonly clock: Clock;
+  /** By default that of this machine, which connections with TLS always use. */
+  readonly network?: Network | undefined;
   /** If set, both sides must prove that they know this secret before the connection can be used. */
   readonly secret?: ClusterSecret | undefined;
   /** The credentials for authentication. Without them, the client only sends the user name. */

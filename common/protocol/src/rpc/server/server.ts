@@ -3,7 +3,7 @@ import { ByteReader } from '@rfs/base/bytes';
 import { acceptedConnections, FairConnectionLimit } from '@rfs/base/connections';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
-import type { ListeningPort } from '@rfs/base/network';
+import { type ListeningPort, type Network, systemNetwork } from '@rfs/base/network';
 import { StoreCorruption } from '@rfs/base/store';
 import type { CertificateWatcher } from '@rfs/base/tls';
 import type { Span, TraceParent, Tracer } from '@rfs/base/tracing';
@@ -18,7 +18,7 @@ import type {
   ServiceCaller,
 } from '../../users/index.js';
 import { LoginQueues, type PortAuthRequirements } from '../handshake/index.js';
-import { atEndOfEventLoopIteration, listenForRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
+import { listenForRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
 import { mutualTlsOptions } from '../tls.js';
 import type { RpcCall, RpcMethodEntry } from './call.js';
 import { RpcConnection, type RpcServerContext } from './connection.js';
@@ -40,6 +40,8 @@ export interface RpcServerOptions extends PortAuthRequirements {
   readonly qopsByPort?: ReadonlyMap<number, readonly Qop[]>;
   readonly table: ProtocolTable;
   readonly clock: Clock;
+  /** By default that of this machine. */
+  readonly network?: Network;
   readonly limits?: Partial<RpcLimits>;
   /** The state id for responses. Without it, responses have none. */
   readonly stateId?: () => number;
@@ -113,6 +115,7 @@ export class RpcServer implements RpcServerContext {
   /** One reader for all connections. That is enough, because each frame is decoded without a pause. */
   readonly reader = new ByteReader(new Uint8Array(0));
   private readonly options: RpcServerOptions;
+  private readonly network: Network;
   private readonly connections = new Set<RpcConnection>();
   /** The connections whose client has not identified itself yet, oldest first. */
   private readonly handshaking = new Set<RpcConnection>();
@@ -132,6 +135,7 @@ export class RpcServer implements RpcServerContext {
 
   private constructor(options: RpcServerOptions) {
     this.options = options;
+    this.network = options.network ?? systemNetwork;
     this.acls = options.acls;
     this.table = options.table;
     this.clock = options.clock;
@@ -169,6 +173,7 @@ export class RpcServer implements RpcServerContext {
       },
     };
     listenForRpc(
+      this.network,
       { host, port, backlog: this.limits.listenBacklog, noDelay: this.limits.noDelay, tls },
       (wire) => this.accept(wire, admission),
       (result) => {
@@ -366,7 +371,7 @@ export class RpcServer implements RpcServerContext {
 
   private queueIteration(): void {
     if (this.activeConnections.length === 0 && this.completedCalls.length === 0)
-      atEndOfEventLoopIteration(this.runIteration);
+      this.network.atEndOfIteration(this.runIteration);
   }
 
   private endIteration(): void {

@@ -1,0 +1,47 @@
+import { DiskSet, replicaFileCacheCapacity } from '../store/index.js';
+import type { TransferNetwork } from '../transfer/index.js';
+import { DataWorker } from '../workers/index.js';
+import { diskStallLogger } from './disks.js';
+import type { DatanodeEnv } from './env.js';
+import { createWorkerHistograms, diskLatencyObserver } from './latencies.js';
+import type { ThreadPlatform } from './platform.js';
+import { accessSettings, bandwidthSettings, diskSettings, stripedReadSettings, transferSettings } from './settings.js';
+import type { DatanodeWorkerContext } from './worker-data.js';
+
+/** The external dependencies of a worker. */
+interface DataWorkerEnv extends ThreadPlatform, Pick<DatanodeEnv, 'clock' | 'tracer'> {
+  readonly transferNetwork: TransferNetwork;
+}
+
+/** Builds the data path of one worker thread. It is closed with the lifecycle of `context`. */
+export async function openDataWorker(
+  context: Omit<DatanodeWorkerContext, 'metrics' | 'addLogFacts'>,
+  { clock, tracer, network, transferNetwork, diskCalls }: DataWorkerEnv,
+): Promise<DataWorker> {
+  const { config, log, lifecycle, main, data, count: workers } = context;
+  const thread = context.index + 1;
+  const latencies = createWorkerHistograms(data.latencies);
+  const diskSet = new DiskSet({
+    ...{ clock, threads: data.threads, workers, thread },
+    ...diskSettings(config),
+    ...diskCalls,
+    onStall: diskStallLogger(log),
+    onLatency: diskLatencyObserver(latencies.disks),
+  });
+  diskSet.serve();
+  const worker = new DataWorker({
+    ...{ main, workers, thread, clock, diskSet, log, tracer },
+    shared: data.shared,
+    network: transferNetwork,
+    latencies: latencies.transfers,
+    settings: config.live(transferSettings),
+    access: accessSettings(config),
+    bandwidths: config.live(bandwidthSettings),
+    client: stripedReadSettings(config),
+    clientNetwork: network,
+    keptReplicas: replicaFileCacheCapacity(await diskSet.files.descriptorLimit()),
+  });
+  worker.calls.update(data.state);
+  lifecycle.add('transfers', () => worker.close());
+  return worker;
+}
