@@ -42,6 +42,10 @@ export interface SimOptions {
   readonly unsatisfiable?: boolean;
   /** The members begin with an older release, and the operator installs the new one on one machine after another. */
   readonly upgrades?: boolean;
+  /** dfs.namenode.fs-limits.min-block-size, if it is not the default. */
+  readonly minBlockBytes?: number;
+  /** The limits of writers' leases, if they are not the short ones of the simulator. */
+  readonly leases?: { readonly softMs: number; readonly hardMs: number };
   readonly clients?: number;
   /** Average pause of a client between two jobs, in ms. */
   readonly thinkMs?: number;

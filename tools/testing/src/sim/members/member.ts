@@ -352,6 +352,7 @@ export class SimMemberMachine implements SimMember {
     if (replicator.mustJoin) this.requestJoin(process);
     else replicator.start(() => {});
     membershipManager.start();
+    world.onStart(this);
     bugHooks.inside?.(this);
     this.scheduleCompaction(process, state);
   }

@@ -34,7 +34,8 @@ import { SimLeaderForwarder } from './forwarder.js';
 import { onMarkedExcess } from './internals.js';
 import { slowBackupReader } from './slow-reader.js';
 
-const OPERATOR: CallContext = {
+/** The context of the operator's calls. */
+export const OPERATOR: CallContext = {
   user: SIM_SUPERUSER,
   realUser: undefined,
   authMethod: 'SIMPLE',
@@ -101,13 +102,19 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       defer,
       config: {
         ...SIM_SERVICE_CONFIG,
+        leases: world.overrides.leases ?? SIM_SERVICE_CONFIG.leases,
         snapshots: {
           ...SIM_SERVICE_CONFIG.snapshots,
           captureOpenFiles: world.capturesOpenFiles,
           ...(world.forbidsKeptXAttrs && { maxKeptXAttrBytes: 0 }),
         },
       },
-      limits: { ...machine.limits, ...world.operator.settings, deleteRetentionMs: retentionMsOf(world) },
+      limits: {
+        ...machine.limits,
+        ...world.operator.settings,
+        minBlockSizeBytes: world.overrides.minBlockBytes ?? machine.limits.minBlockSizeBytes,
+        deleteRetentionMs: retentionMsOf(world),
+      },
       hostName: this.name,
       callers: new CallerResolver(groups, { owner: SIM_SUPERUSER, supergroup: 'supergroup', permissionsEnabled: true }),
       hosts: this.hosts,

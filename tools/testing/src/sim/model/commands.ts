@@ -12,6 +12,9 @@ import {
 import { REFUSED_OUTCOME } from './model-blocks.js';
 import { CROSS_NAMESERVICE_OUTCOME } from './model-publish.js';
 
+/** The addresses of machines that run the product's clients and datanodes begin like this. No real machine has them. */
+export const SIM_HOST_NETWORK = '192.0.2.';
+
 const encoder = new LogCommandEncoder();
 
 /** A change in the log. */
@@ -72,7 +75,13 @@ export function callerAddress(client: number, serial: number): string {
 export function decodeLoggedChange(data: Uint8Array): LoggedChange {
   const command = decodeCommand(data);
   const from = /^10\.0\.([12])\.(\d+):(\d+)$/.exec(command.header.clientMachine ?? '');
-  if (from === null) return { command, client: -1, serial: -1 };
+  if (from === null) {
+    // The product's client has a random id, and never uses a call id twice.
+    const { clientMachine, clientId, callId = -1 } = command.header;
+    if (clientMachine?.startsWith(SIM_HOST_NETWORK) && clientId !== undefined && callId >= 0)
+      return { command, client: Buffer.from(clientId).readUIntBE(0, 6), serial: callSerialOf(callId, false) };
+    return { command, client: -1, serial: -1 };
+  }
   return { command, client: Number(from[2]), serial: callSerialOf(Number(from[3]), from[1] === '2') };
 }
 

@@ -59,6 +59,7 @@ export class ModelFileSystem {
   readonly snapshots = new ModelSnapshots(this.retention.root);
   readonly blocks = new ModelBlocks(this.counters, this.snapshots.hasBlock);
   /** The owner of a directory may set quotas on its subdirectories (dfs.permissions.allow.owner.set.quota). */
+  private minBlockBytes = MIN_BLOCK_BYTES;
   private ownersSetQuota = false;
   private accessTimePrecisionMs = 3_600_000;
   /** The state of the one erasure coding policy that clients add. */
@@ -91,6 +92,7 @@ export class ModelFileSystem {
       case CommandKind.CONFIGURE: {
         const m = message as Message<typeof kind>;
         this.protection.configure(m);
+        this.minBlockBytes = m.minBlockSizeBytes;
         this.retention.isOn = (m.deleteRetentionMs ?? 0) > 0;
         this.ownersSetQuota = m.ownersSetQuota === true;
         this.accessTimePrecisionMs = m.accessTimePrecisionMs;
@@ -322,7 +324,7 @@ export class ModelFileSystem {
     if (!mayTraverse(caller, to) || !mayCreateEntry(caller, to)) return REFUSED_OUTCOME;
     if (replaced === undefined ? !this.mayAdd(caller, to) : !this.mayReplace(caller, replaced, flags))
       return REFUSED_OUTCOME;
-    if (replication < 1 || replication > MAX_REPLICAS || blockSizeBytes < MIN_BLOCK_BYTES) return REFUSED_OUTCOME;
+    if (replication < 1 || replication > MAX_REPLICAS || blockSizeBytes < this.minBlockBytes) return REFUSED_OUTCOME;
     const isStriped = command.ecPolicyName !== undefined;
     if (isStriped && this.ecPolicy !== 'enabled') return REFUSED_OUTCOME;
     if (!edekMatchesZone(to.above.at(-1)!, command)) return REFUSED_OUTCOME;

@@ -44,7 +44,7 @@ import type {
 } from './types.js';
 
 /** The endpoints of datanodes begin at this number, those of clients at the next one. Members have lower numbers. */
-const FIRST_DATANODE_ENDPOINT = 50;
+export const FIRST_DATANODE_ENDPOINT = 50;
 export const FIRST_CLIENT_ENDPOINT = 100;
 /** If the cluster begins with one namenode, the others join within this time. */
 const JOIN_MS = 60_000;
@@ -79,6 +79,7 @@ export class SimCluster implements SimWorld {
   readonly leaving: DecommissionListView;
   readonly bugHooks: BugHooks;
   readonly thinkMs: number;
+  readonly overrides: SimWorld['overrides'];
   readonly ring: boolean;
   readonly losesDisks: boolean;
   readonly files = new RecentFiles();
@@ -95,6 +96,7 @@ export class SimCluster implements SimWorld {
   readonly gone = new Set<SimMember>();
   /** Called for every message between members. It may cause a fault. */
   onMessage: (member: SimMember, message: RaftMessage) => void = () => {};
+  onStart: SimWorld['onStart'] = () => {};
   betweenPackets: SimWorld['betweenPackets'];
 
   constructor(options: SimOptions, bugHooks: BugHooks, place?: SimFederationContext) {
@@ -108,6 +110,7 @@ export class SimCluster implements SimWorld {
     this.racks = place?.racks ?? drawRacks(options);
     this.bugHooks = bugHooks;
     this.thinkMs = options.thinkMs ?? 100;
+    this.overrides = options;
     this.ring = options.ring === true;
     this.network = place?.network ?? new SimNetwork(this.scheduler, this.random.fork('network'));
     this.remote = options.remote

@@ -59,6 +59,11 @@ export class SimNetwork {
     this.cut.add(link(from, to));
   }
 
+  /** Undoes {@link sever}. */
+  mend(from: number, to: number): void {
+    this.cut.delete(link(from, to));
+  }
+
   /** Cuts all links between the two groups. */
   divide(some: readonly number[], others: readonly number[]): void {
     for (const a of some) {
@@ -80,7 +85,7 @@ export class SimNetwork {
     this.flapping.clear();
   }
 
-  private isCut(from: number, to: number): boolean {
+  isCut(from: number, to: number): boolean {
     if (this.cut.size > 0 && this.cut.has(link(from, to))) return true;
     const periodMs = this.flapping.size === 0 ? undefined : this.flapping.get(link(from, to));
     return periodMs !== undefined && Math.floor(this.scheduler.nowMs / periodMs) % 2 === 1;

@@ -20,6 +20,7 @@ export class SimProcess implements Clock {
   /** While it is paused: the events that are waiting, by the place from which they came. */
   private frozen: Map<number, (() => void)[]> | null = null;
   private ended = false;
+  private readonly cleanups: (() => void)[] = [];
 
   /** `guard` runs each event of the process and handles exceptions. */
   constructor(scheduler: SimScheduler, clock: ClockFaults, guard: (work: () => void) => void) {
@@ -91,6 +92,12 @@ export class SimProcess implements Clock {
   end(): void {
     this.ended = true;
     this.frozen = null;
+    for (const cleanup of this.cleanups.splice(0)) cleanup();
+  }
+
+  /** Calls `cleanup` when the process ends. This is what the operating system does for it. */
+  whenEnded(cleanup: () => void): void {
+    this.cleanups.push(cleanup);
   }
 
   private wait(endpoint: number, work: () => void): void {

@@ -43,6 +43,7 @@ import type { RecentFiles, WorkloadLimits } from '../clients/workload.js';
 import type { SimDiskLatency } from '../members/disk-latency.js';
 import type { HashedMemoryStore } from '../members/hashed-store.js';
 import type { ModelBlock } from '../model/model-files.js';
+import type { SimOptions } from '../options.js';
 import type { SimReplica } from '../storage/replica.js';
 import type { SimReplicaOperations } from '../storage/replica-operations.js';
 import type { SimKms } from './kms.js';
@@ -55,6 +56,8 @@ import type { SimScheduler } from './scheduler.js';
 export interface SimWorld {
   /** Called with the datanodes of a pipeline between two of its packets. */
   betweenPackets: ((nodes: readonly SimDatanode[]) => void) | undefined;
+  /** Called when the program of a member has started. */
+  onStart: (member: SimMember) => void;
   readonly scheduler: SimScheduler;
   readonly history: AppliedLogHistory;
   readonly raftChecker: RaftChecker;
@@ -76,6 +79,7 @@ export interface SimWorld {
   readonly leaving: DecommissionListView;
   readonly bugHooks: BugHooks;
   readonly thinkMs: number;
+  readonly overrides: Pick<SimOptions, 'minBlockBytes' | 'leases'>;
   /** Disks may be lost and journals damaged. */
   readonly losesDisks: boolean;
   readonly files: RecentFiles;

@@ -1,0 +1,75 @@
+import { pause } from '@rfs/base/env';
+import type { BlockId } from '@rfs/base/ids';
+import { internalBlockId } from '@rfs/protocol/erasure-coding';
+import { internalBlocksOf, SIM_EC_POLICY } from '../model/model-block-groups.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { DataPathClient } from './client.js';
+import { commonPrefixBytes, type Ledger, type LedgerFile } from './ledger.js';
+import type { DataPathWorld } from './world.js';
+
+/** After the faults, every file must be closed and have its replicas within this time. */
+const SETTLE_MS = 300_000;
+const POLL_MS = 2000;
+
+/** Checks all files after the faults. No client asks for a recovery, so the cluster must do everything by itself. */
+export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: DataPathClient): Promise<void> {
+  const untilMs = client.process.monotonicMs() + SETTLE_MS;
+  const inspect = async (file: LedgerFile): Promise<void> => {
+    const isClosed = await client.settleIfClosed(file);
+    if (!file.mayBeDamaged && !isClosed) throw new Error('it is still open');
+    if (!file.mayBeDamaged) await checkReplicas(world, ledger, client, file);
+    if (file.flushedBytes > 0) await client.read(file, 0, file.flushedBytes);
+  };
+  for (const file of ledger.files) {
+    for (
+      let error = await client.attempt(inspect(file));
+      error !== undefined;
+      error = await client.attempt(inspect(file))
+    ) {
+      const { message } = error;
+      assertInvariant(
+        client.process.monotonicMs() < untilMs,
+        'liveness',
+        () => `${file.path} after ${SETTLE_MS} ms: ${message}`,
+      );
+      await pause(client.process, POLL_MS);
+    }
+  }
+}
+
+/** Throws unless each block has exactly its replicas, and each replica that the namenode offers has the right bytes. */
+async function checkReplicas(
+  world: DataPathWorld,
+  ledger: Ledger,
+  { dfs }: DataPathClient,
+  file: LedgerFile,
+): Promise<void> {
+  const { blocks } = await dfs.blockLocations(file.path, 0, file.bytes.length);
+  const replicasOf = ledger.scanDisks();
+  for (const block of blocks) {
+    const { b, offset, locs, blockIndices } = block;
+    const lengthBytes = b.numBytes ?? 0;
+    const wanted = file.isStriped ? internalBlocksOf(b.blockId, lengthBytes).length : ledger.inodeOf(file).replication;
+    if (file.isStriped ? new Set(blockIndices).size < wanted : locs.length !== wanted)
+      throw new Error(`block ${b.blockId} has ${locs.length} replicas instead of ${wanted}`);
+    const { kind = 'consistent' } = file.isStriped ? await dfs.checkParity(block, SIM_EC_POLICY) : {};
+    assertInvariant(kind !== 'mismatch', 'parity', () => `the internal blocks of ${b.blockId} contradict each other`);
+    for (const [at, { id }] of locs.entries()) {
+      const replicas = replicasOf(
+        file.isStriped ? internalBlockId(b.blockId as BlockId, blockIndices![at]!) : b.blockId,
+      );
+      const isRight = ({ machine, stamp, data, disk }: (typeof replicas)[number]): boolean => {
+        if (machine.uuid !== id.datanodeUuid || stamp !== b.generationStamp) return false;
+        // Without a reboot, only a reader or the block scanner finds a replica that has lost bytes.
+        if (file.isStriped || (data.losses !== disk.losses && world.plan.faults.includes('lose unsynced bytes')))
+          return true;
+        return (
+          data.bytes.length === lengthBytes &&
+          commonPrefixBytes(data.bytes, file.bytes.subarray(offset)) === lengthBytes
+        );
+      };
+      if (!replicas.some(isRight))
+        throw new Error(`${id.hostName} is offered for block ${b.blockId}, but lacks its bytes`);
+    }
+  }
+}

@@ -1,0 +1,10 @@
+import type { LoadHook } from 'node:module';
+import { withPlantedBugs } from './planted-bugs.js';
+
+/** Plants the bugs while modules are loaded, so the product has no switches for them. */
+export const load: LoadHook = async (url, context, next) => {
+  const loaded = await next(url, context);
+  return loaded.format === 'module'
+    ? { ...loaded, source: withPlantedBugs(url, Buffer.from(loaded.source as Uint8Array).toString()) }
+    : loaded;
+};

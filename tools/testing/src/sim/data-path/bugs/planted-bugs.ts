@@ -1,0 +1,98 @@
+/** An expression in a module's build output, and the one that takes its place. */
+export interface SourcePatch {
+  /** The path from the root of the repository. */
+  readonly module: string;
+  /** The text directly before the expression, if that is needed to make it unique. */
+  readonly after?: string;
+  readonly right: string;
+  readonly wrong: string;
+}
+
+const RECEIVER = 'datanode/dist/transfer/receiving/block-receiver.js';
+const RESPONDER = 'datanode/dist/transfer/receiving/packet-responder.js';
+const DOWNSTREAM = 'datanode/dist/transfer/receiving/downstream.js';
+const WRITER = 'datanode/dist/store/writing/replica-writer.js';
+const RECOVERY = 'datanode/dist/recovery/block-recovery.js';
+const STORE_RECOVERY = 'datanode/dist/store/writing/block-recovery.js';
+
+/** Bugs in the product's data path, by name. Ordinary seeds must find each. */
+export const DATA_PATH_BUGS: Readonly<Record<string, readonly SourcePatch[]>> = {
+  'a packet is acknowledged before it is written': [
+    { module: RESPONDER, right: 'entry.endBytes > lengthBytes', wrong: 'false' },
+    { module: RECEIVER, right: '!isNew', wrong: 'true' },
+  ],
+  'a packet is acknowledged before it is synced': [
+    { module: RESPONDER, right: 'entry.syncNumber > syncsDone', wrong: 'false' },
+  ],
+  'hsync does not sync the checksums': [{ module: WRITER, right: '[this.data, this.meta]', wrong: '[this.data]' }],
+  'hsync does not sync the directory': [
+    { module: WRITER, right: 'this.files.syncDirectory(this.directory)', wrong: 'Promise.resolve()' },
+  ],
+  'a replica is finalized without the sync that was requested': [
+    { module: RECEIVER, right: 'packet.sync || closesSynced', wrong: 'packet.sync && !packet.last' },
+  ],
+  'a copy is reported before it is synced': [
+    {
+      module: 'datanode/dist/store/writing/move-replica-files.js',
+      after: 'await ',
+      right: 'syncReplica(files, from, state === "FINALIZED" && staged === void 0 ? BACKGROUND_IO_CLIENT : void 0)',
+      wrong: 'undefined',
+    },
+  ],
+  'a packet that is sent again is written again': [
+    { module: RECEIVER, right: 'writer.lengthBytes - packet.offset', wrong: '0' },
+  ],
+  'a recovery takes the shortest replica after a power loss': [
+    { module: RECOVERY, right: 'maxOf(lengthsOf(eligible))', wrong: 'minOf(lengthsOf(eligible))' },
+  ],
+  'a recovery does not wait for a datanode that may have the only complete replica': [
+    { module: RECOVERY, after: 'if (', right: 'failed > 0', wrong: 'false' },
+  ],
+  'a restarted replica decides a recovery': [
+    {
+      module: STORE_RECOVERY,
+      after: '"RWR" : ',
+      right: 'open.recoveredFrom',
+      wrong: 'open.recoveredFrom === "RWR" && open.hasAllAcked ? "RBW" : open.recoveredFrom',
+    },
+  ],
+  'a recovered replica is not synced': [
+    {
+      module: 'datanode/dist/store/writing/finalize.js',
+      right: 'syncReplica(store.files, await replica.paths())',
+      wrong: 'undefined',
+    },
+  ],
+  'an idle writer gets no restart ack at a graceful stop': [
+    { module: RECEIVER, right: 'this.hasAckedPacket && !isCertain', wrong: '!isCertain' },
+  ],
+  'a silent datanode is dropped for a heartbeat': [
+    { module: DOWNSTREAM, right: 'ack.seqno !== HEARTBEAT_SEQNO', wrong: 'true' },
+    { module: DOWNSTREAM, right: 'packet.seqno !== HEARTBEAT_SEQNO', wrong: 'true' },
+  ],
+  'a deletion is sent without the last check of redundancy': [
+    {
+      module: 'namenode/dist/blocks/deletion/replica-deleter.js',
+      after: 'status) && ',
+      right: 'this.isRedundant(slot, ref)',
+      wrong: 'true',
+    },
+  ],
+};
+
+/** The global variable that names the active bug. */
+export const ACTIVE_BUG = 'rfsPlantedBug';
+
+/** Rewrites a module so that each of its bugs takes effect while it is the active one. Throws if a patch does not fit. */
+export function withPlantedBugs(url: string, source: string): string {
+  let patched = source;
+  for (const [name, patches] of Object.entries(DATA_PATH_BUGS)) {
+    for (const { module, after = '', right, wrong } of patches.filter(({ module }) => url.endsWith(`/${module}`))) {
+      const parts = patched.split(after + right);
+      if (parts.length !== 2)
+        throw new Error(`${module} has "${after}${right}" ${parts.length - 1} times. Adapt the planted bug "${name}"`);
+      patched = parts.join(`${after}(globalThis.${ACTIVE_BUG} === ${JSON.stringify(name)} ? (${wrong}) : (${right}))`);
+    }
+  }
+  return patched;
+}

@@ -1,0 +1,281 @@
+import { unreachable } from '@rfs/base/assert';
+import { pause, type Random } from '@rfs/base/env';
+import { isDefect } from '@rfs/base/failure';
+import type { Logger } from '@rfs/base/log';
+import { DfsClient, type DfsOutputStream } from '@rfs/client/dfs';
+import { SIM_SUPERUSER } from '../clients/calls.js';
+import { SIM_EC_POLICY } from '../model/model-block-groups.js';
+import { assertInvariant, InvariantViolation } from '../world/invariant.js';
+import { drawInitialWallClockMs, type SimProcess } from '../world/process.js';
+import { commonPrefixBytes, type Ledger, LedgerFile } from './ledger.js';
+import { SimThreadNetwork } from './machines/sockets.js';
+import type { SimHost } from './machines/tcp.js';
+import { type ClientJob, pick } from './plan.js';
+import type { DataPathWorld } from './world.js';
+
+const MAX_FILES = 12;
+const MAX_STEPS = 16;
+const POLL_MS = 1000;
+/** A client that wants a file closed asks this often. A new lease recovery would preempt the running one. */
+const [RECOVERY_POLLS, POLLS_PER_RECOVERY] = [12, 4];
+/** The timeout of a pipeline grows by 5 s for each of its datanodes. The rest is for the recovery. */
+const TIMEOUT_SLACK_MS = 3 * 5000 + 3000;
+
+/** What the clients of a run have done. */
+export interface ClientCounts {
+  files: number;
+  flushes: number;
+  reads: number;
+  failedWrites: number;
+}
+
+/** One process with the product's client, and its workload. */
+export class DataPathClient {
+  readonly process: SimProcess;
+  readonly dfs: DfsClient;
+  private readonly ending = new AbortController();
+  private readonly world: DataPathWorld;
+  private readonly ledger: Ledger;
+  private readonly counts: ClientCounts;
+  private readonly random: Random;
+  private readonly log: Logger;
+
+  constructor(world: DataPathWorld, ledger: Ledger, counts: ClientCounts, host: SimHost) {
+    const { site } = world;
+    const random = site.random.fork(`${host.name} ${site.scheduler.eventCount}`);
+    this.world = world;
+    this.ledger = ledger;
+    this.counts = counts;
+    this.random = random;
+    this.log = site.logOf(host.name);
+    this.process = site.newProcess({ rate: 1, wallMs: drawInitialWallClockMs(random) });
+    this.dfs = new DfsClient({
+      authority: 'sim',
+      config: world.configFor(host.name),
+      user: SIM_SUPERUSER,
+      clock: this.process,
+      random: random.fork('client'),
+      network: new SimThreadNetwork(site.tcp, host, this.process, random.fork('network')),
+      linearizableReads: true,
+    });
+  }
+
+  get isAlive(): boolean {
+    return !this.process.hasEnded;
+  }
+
+  /** Runs random jobs until `end` is called. Then the process exits. */
+  async work(): Promise<void> {
+    const { plan } = this.world;
+    while (!this.ending.signal.aborted) {
+      await pause(this.process, 1 + this.random.below(plan.thinkMs));
+      await this.attempt(this.run(pick(this.random, plan.jobs)));
+    }
+    this.process.end();
+  }
+
+  /** The client finishes its job, and begins no other. */
+  end(): void {
+    this.process.run(() => this.ending.abort());
+  }
+
+  /** Takes the lease of a file from its writer, which may be running. */
+  takeLease({ path }: LedgerFile): void {
+    this.process.run(() => void this.attempt(this.dfs.recoverLease(path)).catch(this.world.site.fail));
+  }
+
+  /** Reads a range. It must be right, and reach as far as was promised when the read began. Throws the client's errors. */
+  async read(file: LedgerFile, position: number, lengthBytes: number): Promise<void> {
+    const { path, epoch, flushedBytes } = file;
+    const stream = await this.dfs.open(path);
+    const into = new Uint8Array(lengthBytes);
+    const count = await stream.read(position, into);
+    if (file.epoch !== epoch) return;
+    const right = commonPrefixBytes(into.subarray(0, count), (file.untruncated ?? file.bytes).subarray(position));
+    assertInvariant(right === count, 'read', () => `a reader of ${path} gets a wrong byte at ${position + right}`);
+    const promised = Math.min(flushedBytes, file.flushedBytes, position + lengthBytes);
+    assertInvariant(
+      position + count >= promised,
+      'read',
+      () => `${path} ends at ${stream.lengthBytes} for a reader, but ${flushedBytes} bytes were acknowledged`,
+    );
+    this.counts.reads++;
+  }
+
+  /** Records the length of a file if it is closed, and returns true then. */
+  async settleIfClosed(file: LedgerFile): Promise<boolean> {
+    if (!(await this.dfs.isFileClosed(file.path))) return false;
+    this.ledger.settled(file, (await this.dfs.getFileInfo(file.path))!.lengthBytes);
+    return true;
+  }
+
+  /** Resolves to the error of `work`, unless that shows a bug. */
+  async attempt(work: Promise<unknown>): Promise<Error | undefined> {
+    try {
+      await work;
+      return undefined;
+    } catch (error) {
+      if (error instanceof InvariantViolation || isDefect(error)) throw error;
+      this.log.info('failed', { error });
+      return error as Error;
+    }
+  }
+
+  private async run(job: ClientJob): Promise<void> {
+    const { files } = this.ledger;
+    const fits = (file: LedgerFile): boolean => {
+      if (job === 'read' || job === 'delete') return job === 'read' || !file.owner?.isAlive;
+      if (file.owner?.isAlive) return false;
+      return job === 'recover' ? !file.isSettled : file.isSettled && !file.isStriped && !file.mayBeDamaged;
+    };
+    if (job === 'create') return files.length < MAX_FILES ? this.create() : this.run('delete');
+    const candidates = files.filter(fits);
+    if (candidates.length === 0) return;
+    const file = pick(this.random, candidates);
+    const position = this.random.below(2) * this.random.below(file.bytes.length + 1);
+    this.log.info(job, { path: file.path, lengthBytes: file.bytes.length, position });
+    if (job === 'read') return this.read(file, position, file.bytes.length + 1 - position);
+    file.owner = this;
+    try {
+      await this.change(job, file, position);
+    } finally {
+      file.owner = undefined;
+    }
+  }
+
+  private async change(job: Exclude<ClientJob, 'create' | 'read'>, file: LedgerFile, position: number): Promise<void> {
+    const { dfs, random } = this;
+    switch (job) {
+      case 'append': {
+        const syncBlocks = random.below(4) === 0;
+        file.isSettled = false;
+        return this.write(file, await dfs.append(file.path, { syncBlocks }), syncBlocks);
+      }
+      case 'truncate':
+        return this.truncate(file, position);
+      case 'replicate':
+        return void (await dfs.setReplication(
+          file.path,
+          pick(random, [1, 2, 3].slice(this.world.plan.scenario === 'mixed' ? 0 : 2)),
+        ));
+      case 'recover':
+        for (let polls = 0; polls < RECOVERY_POLLS && !(await this.settleIfClosed(file)); polls++) {
+          if (polls % POLLS_PER_RECOVERY === 0) await dfs.recoverLease(file.path);
+          await pause(this.process, POLL_MS);
+        }
+        return;
+      case 'delete':
+        // Its length is checked first.
+        if (!file.mayBeDamaged && !(await this.settleIfClosed(file))) return;
+        this.ledger.forget(file);
+        return void (await dfs.delete(file.path, false));
+      default:
+        return unreachable(job);
+    }
+  }
+
+  private async create(): Promise<void> {
+    const { random } = this;
+    const { plan } = this.world;
+    const file = new LedgerFile(`/f${++this.counts.files}`, plan.isStriped && random.below(2) === 0);
+    const syncBlocks = random.below(4) === 0;
+    const layout = file.isStriped
+      ? { ecPolicyName: SIM_EC_POLICY.name }
+      : { replication: pick(random, plan.replications) };
+    this.log.info('create', { path: file.path, syncBlocks, ...layout });
+    const stream = await this.dfs.create(file.path, { syncBlocks, ...layout });
+    file.owner = this;
+    this.ledger.files.push(file);
+    await this.write(file, stream, syncBlocks);
+    file.owner = undefined;
+  }
+
+  private async truncate(file: LedgerFile, lengthBytes: number): Promise<void> {
+    // While the outcome is unknown, the call may still take effect at any time.
+    this.ledger.forget(file);
+    await this.dfs.truncate(file.path, lengthBytes);
+    this.ledger.files.push(file);
+    file.untruncated = file.bytes;
+    file.bytes = file.bytes.subarray(0, lengthBytes);
+    file.promiseAtMost(lengthBytes);
+    file.isSettled = false;
+    this.ledger.excuseLosses([file]);
+  }
+
+  private async write(file: LedgerFile, stream: DfsOutputStream, syncBlocks: boolean): Promise<void> {
+    const error = await this.attempt(this.writeAndClose(file, stream, syncBlocks));
+    if (error === undefined) return;
+    const { scenario, mayWritesFail } = this.world.plan;
+    assertInvariant(
+      mayWritesFail,
+      'availability',
+      () => `a ${scenario} fails the writer of ${file.path}: ${error.message}`,
+    );
+    this.counts.failedWrites++;
+    stream.abort();
+  }
+
+  private async writeAndClose(file: LedgerFile, stream: DfsOutputStream, syncBlocks: boolean): Promise<void> {
+    const { random, ledger } = this;
+    const { plan } = this.world;
+    const openedBytes = file.bytes.length;
+    const firstBlockAt = openedBytes - (openedBytes % plan.blockBytes);
+    const isSyncedSoFar = file.syncedBytes === file.bytes.length;
+    file.syncsBlocks = isSyncedSoFar && (syncBlocks || plan.syncsOnClose);
+    for (let steps = random.below(MAX_STEPS); steps >= 0 && !this.ending.signal.aborted; steps--) {
+      const step = pick(random, plan.steps);
+      await (step === 'idle'
+        ? this.idle(file, file.bytes.length > openedBytes)
+        : pause(this.process, random.below(plan.thinkMs)));
+      if (step === 'write') {
+        const added = random.bytes(1 + random.below(plan.writeBytes));
+        const longer = new Uint8Array(file.bytes.length + added.length);
+        longer.set(file.bytes);
+        longer.set(added, file.bytes.length);
+        file.bytes = longer;
+        await this.timed(file, step, stream.write(added));
+      } else if (step !== 'idle' && !file.isStriped) {
+        await this.timed(file, step, stream[step]());
+        // The first hsync covers only the current block. All later blocks are synced when they end.
+        file.syncsBlocks ||= step === 'hsync' && isSyncedSoFar && file.bytes.length < firstBlockAt + plan.blockBytes;
+        ledger.flushed(file, step === 'hsync');
+      }
+    }
+    await this.timed(file, 'close', stream.close());
+    file.flushedBytes = file.bytes.length;
+    if (file.syncsBlocks) file.syncedBytes = file.bytes.length;
+    ledger.settled(
+      file,
+      ledger.inodeOf(file).blocks.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0),
+    );
+    ledger.excuseLosses([file]);
+  }
+
+  private async idle(file: LedgerFile, hasWritten: boolean): Promise<void> {
+    const { idleMs, scenario } = this.world.plan;
+    const last = this.ledger.inodeOf(file).blocks.at(-1);
+    const stamp = last?.stamp;
+    const isUndisturbed = scenario === 'short pauses' && file.flushedBytes === file.bytes.length && hasWritten;
+    await pause(this.process, this.random.below(idleMs), this.ending.signal);
+    assertInvariant(
+      !isUndisturbed || last?.stamp === stamp,
+      'idle writer',
+      () => `a short pause has broken the pipeline of ${file.path}`,
+    );
+  }
+
+  /** One silent datanode costs a writer at most one timeout. */
+  private async timed({ path, bytes }: LedgerFile, step: string, call: Promise<void>): Promise<void> {
+    const { scenario, mayWritesFail, socketTimeoutMs } = this.world.plan;
+    const beganMs = this.process.monotonicMs();
+    await call;
+    const tookMs = Math.round(this.process.monotonicMs() - beganMs);
+    this.log.info(step, { path, lengthBytes: bytes.length, tookMs });
+    if (step !== 'write') this.counts.flushes++;
+    assertInvariant(
+      mayWritesFail || tookMs <= socketTimeoutMs + TIMEOUT_SLACK_MS,
+      'timeout',
+      () => `a ${scenario} delays the ${step} of ${path} by ${tookMs} ms`,
+    );
+  }
+}

@@ -1,0 +1,236 @@
+import { type BlockId, idToText } from '@rfs/base/ids';
+import type { ModelBlock, ModelInode } from '../model/model-files.js';
+import { assertInvariant } from '../world/invariant.js';
+import type { DatanodeMachine } from './machines/datanode.js';
+import type { SimDisk, SimInode } from './machines/disk.js';
+import type { DataPathWorld } from './world.js';
+
+/** What clients have written to a file, and what they were promised (docs/explanation/guarantees.md). */
+export class LedgerFile {
+  readonly path: string;
+  readonly isStriped: boolean;
+  /** All bytes that writers have handed to their streams. */
+  bytes: Uint8Array = new Uint8Array(0);
+  /** The content before a truncate, which readers may get until the file is closed again. */
+  untruncated: Uint8Array | undefined;
+  /** The prefix that readers must get. The second one survives any power loss. */
+  flushedBytes = 0;
+  syncedBytes = 0;
+  /** True while the writer syncs all blocks that it ends, and no earlier block is unsynced. */
+  syncsBlocks = false;
+  /** False while the length is unknown, because the last writer has not closed the file. */
+  isSettled = false;
+  /** A fault that the guarantees exclude has taken bytes. The file may never close, or stay partly unreadable. */
+  mayBeDamaged = false;
+  /** Changes whenever bytes are taken back, so that a concurrent reader may see either content. */
+  epoch = 0;
+  /** The client that changes the file. */
+  owner: { readonly isAlive: boolean } | undefined;
+
+  constructor(path: string, isStriped: boolean) {
+    this.path = path;
+    this.isStriped = isStriped;
+  }
+
+  /** Withdraws the promises for the bytes from `lengthBytes` on. */
+  promiseAtMost(lengthBytes: number): void {
+    this.flushedBytes = Math.min(this.flushedBytes, lengthBytes);
+    this.syncedBytes = Math.min(this.syncedBytes, lengthBytes);
+  }
+}
+
+/** The files of a replica in `rbw` or `finalized`. */
+export interface DiskReplica {
+  readonly machine: DatanodeMachine;
+  readonly disk: SimDisk;
+  readonly stamp: number;
+  readonly data: SimInode;
+  readonly meta: SimInode;
+  readonly isFinalized: boolean;
+}
+
+const [META_HEADER_BYTES, CHECKSUM_BYTES] = [7, 4];
+const META_FILE = /\/(?:rbw|finalized)\/(?:.*\/)?blk_(-?\d+)_(\d+)\.meta$/;
+
+/** The files of all clients. It compares their promises with the disks, and withdraws those that a fault has voided. */
+export class Ledger {
+  readonly files: LedgerFile[] = [];
+  private readonly world: DataPathWorld;
+
+  constructor(world: DataPathWorld) {
+    this.world = world;
+  }
+
+  /** Nothing is expected of the file any more. */
+  forget(file: LedgerFile): void {
+    file.epoch++;
+    if (this.files.includes(file)) this.files.splice(this.files.indexOf(file), 1);
+  }
+
+  /** The file in the namespace, as the log has it now. */
+  inodeOf({ path }: LedgerFile): ModelInode {
+    return this.world.cluster.history.root.children!.get(path.slice(1))!;
+  }
+
+  /** Reads all disks. The result finds the replicas of a block, whatever their generation stamps. */
+  scanDisks(): (id: number) => DiskReplica[] {
+    const byId = new Map<string, DiskReplica[]>();
+    for (const machine of this.world.datanodes) {
+      for (const disk of machine.disks) {
+        for (const [path, meta] of disk.files) {
+          const [, id, stamp] = META_FILE.exec(path) ?? [];
+          // Between two renames, the data file is in the other directory.
+          const data = id && (disk.files.get(path.replace(/_\d+\.meta$/, '')) ?? dataFileOf(disk, id));
+          if (data)
+            byId.set(id, [
+              ...(byId.get(id) ?? []),
+              { machine, disk, stamp: Number(stamp), data, meta, isFinalized: path.includes('/finalized/') },
+            ]);
+        }
+      }
+    }
+    return (id) => byId.get(idToText(id as BlockId)) ?? [];
+  }
+
+  /** All bytes of a replicated file are acknowledged. Each datanode of the pipeline must have them. */
+  flushed(file: LedgerFile, isSynced: boolean): void {
+    const { blocks, expected, blockSizeBytes } = this.inodeOf(file);
+    const last = blocks.at(-1);
+    file.flushedBytes = file.bytes.length;
+    if (isSynced && file.syncsBlocks) file.syncedBytes = file.bytes.length;
+    const wanted = file.bytes.subarray((blocks.length - 1) * blockSizeBytes);
+    for (const replica of last?.state === 'open' ? this.scanDisks()(last.id) : []) {
+      const { machine, disk, stamp, data } = replica;
+      if (stamp !== last!.stamp || data.losses !== disk.losses) continue;
+      if (!expected.some(({ datanodeUuid }) => datanodeUuid === machine.uuid)) continue;
+      const holds = isSynced
+        ? this.hasSynced(replica, wanted) && disk.hasDurableName(data)
+        : commonPrefixBytes(data.bytes, wanted) === wanted.length;
+      assertInvariant(
+        holds,
+        'acknowledgement',
+        () =>
+          `${machine.host.name} has not ${isSynced ? 'synced' : 'written'} the first ${wanted.length} bytes of ${last!.id} (${file.path})`,
+      );
+    }
+    this.excuseLosses([file]);
+    this.excuseDeadDatanodes([file]);
+  }
+
+  /**
+   * Durability never decreases: each current replica has synced what a writer has synced. A finalized one is served only with
+   * its whole length, so it must have synced the rest too.
+   */
+  checkDurability(): void {
+    const files = this.files.filter(({ syncedBytes, isStriped }) => syncedBytes > 0 && !isStriped);
+    const replicasOf = this.scanDisks();
+    for (const file of files) {
+      const { blocks, blockSizeBytes } = this.inodeOf(file);
+      for (const [at, block] of blocks.slice(0, Math.ceil(file.syncedBytes / blockSizeBytes)).entries()) {
+        const synced = file.bytes.subarray(at * blockSizeBytes, Math.min(file.syncedBytes, (at + 1) * blockSizeBytes));
+        for (const replica of replicasOf(block.id).filter(
+          ({ stamp, disk }) => stamp === block.stamp && disk.condition !== 'failed',
+        )) {
+          const holds =
+            this.hasSynced(replica, synced) && (!replica.isFinalized || this.hasSynced(replica, replica.data.bytes));
+          assertInvariant(
+            holds,
+            'durability',
+            () => `${replica.machine.host.name} has not synced its replica of ${block.id} (${file.path})`,
+          );
+        }
+      }
+    }
+  }
+
+  /** The file is closed with this length. */
+  settled(file: LedgerFile, lengthBytes: number): void {
+    const { path, flushedBytes, bytes } = file;
+    const what = () =>
+      `${path} is closed with ${lengthBytes} bytes, but ${flushedBytes} were acknowledged and ${bytes.length} written`;
+    assertInvariant(flushedBytes <= lengthBytes && lengthBytes <= bytes.length, 'length', what);
+    if (lengthBytes < (file.untruncated ?? bytes).length) file.epoch++;
+    file.untruncated = undefined;
+    file.bytes = bytes.subarray(0, lengthBytes);
+    if (!file.mayBeDamaged) file.flushedBytes = lengthBytes;
+    file.isSettled = true;
+  }
+
+  /**
+   * Call it after disks have failed or lost unsynced bytes. Flushed bytes stay promised if a current replica has them that
+   * was not affected, and synced bytes unless their disks have failed.
+   */
+  excuseLosses(files: readonly LedgerFile[] = this.files): void {
+    const disks = this.world.datanodes.flatMap((machine) => machine.disks);
+    if (disks.every(({ losses, condition }) => losses === 0 && condition !== 'failed')) return;
+    const replicasOf = this.scanDisks();
+    const isReadable = ({ disk }: DiskReplica): boolean => disk.condition !== 'failed';
+    const hasFailedDisk = disks.some(({ condition }) => condition === 'failed');
+    for (const file of files) {
+      const unaffected = this.prefixOn(
+        file,
+        replicasOf,
+        (each) => isReadable(each) && each.data.losses === each.disk.losses,
+      );
+      const readable = hasFailedDisk ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
+      const safe = Math.min(readable, Math.max(unaffected, file.syncedBytes));
+      file.promiseAtMost(safe);
+      // A lease recovery closes the file if only the end of its last block is lost. It never removes a block that had data.
+      const { blocks, blockSizeBytes } = this.inodeOf(file);
+      const isRecoverable = file.syncsBlocks && safe > (blocks.length - 1) * blockSizeBytes;
+      file.mayBeDamaged ||= (isRecoverable ? readable : safe) < file.bytes.length;
+    }
+  }
+
+  /** A lease recovery does not wait for dead datanodes, so it may drop the bytes that only they have. */
+  excuseDeadDatanodes(files: readonly LedgerFile[] = this.files): void {
+    const dead = this.world.datanodes.filter((machine) => this.world.isDead(machine));
+    if (dead.length === 0) return;
+    const replicasOf = this.scanDisks();
+    for (const file of files.filter(({ isSettled, isStriped }) => !isSettled && !isStriped)) {
+      const counts = ({ machine, disk, data }: DiskReplica, { state }: ModelBlock): boolean =>
+        state === 'complete' ||
+        (!dead.includes(machine) &&
+          disk.condition !== 'failed' &&
+          (data.losses === disk.losses || file.syncedBytes === file.flushedBytes));
+      file.promiseAtMost(this.prefixOn(file, replicasOf, counts));
+    }
+  }
+
+  private hasSynced({ data, meta }: DiskReplica, bytes: Uint8Array): boolean {
+    const metaBytes = META_HEADER_BYTES + CHECKSUM_BYTES * Math.ceil(bytes.length / this.world.plan.bytesPerChecksum);
+    return (
+      bytes.length === 0 || (commonPrefixBytes(data.synced, bytes) === bytes.length && meta.synced.length >= metaBytes)
+    );
+  }
+
+  /** The length of the prefix of a replicated file that is on the replicas that have the newest stamps and that `counts`. */
+  private prefixOn(
+    file: LedgerFile,
+    replicasOf: (id: number) => DiskReplica[],
+    counts: (replica: DiskReplica, block: ModelBlock) => boolean,
+  ): number {
+    const { blocks, blockSizeBytes } = this.inodeOf(file);
+    let prefixBytes = 0;
+    for (const block of blocks) {
+      const replicas = replicasOf(block.id);
+      const newest = Math.max(block.stamp, ...replicas.map(({ stamp }) => stamp));
+      const wanted = file.bytes.subarray(prefixBytes, prefixBytes + blockSizeBytes);
+      const current = replicas.filter((each) => each.stamp === newest && counts(each, block));
+      const found = Math.max(0, ...current.map(({ data }) => commonPrefixBytes(data.bytes, wanted)));
+      prefixBytes += found;
+      if (found < blockSizeBytes) break;
+    }
+    return prefixBytes;
+  }
+}
+
+function dataFileOf({ files }: SimDisk, id: string): SimInode | undefined {
+  return [...files].find(([path]) => path.endsWith(`/blk_${id}`) && /\/(?:rbw|finalized)\//.test(path))?.[1];
+}
+
+export function commonPrefixBytes(a: Uint8Array, b: Uint8Array): number {
+  const most = Math.min(a.length, b.length);
+  if (Buffer.compare(a.subarray(0, most), b.subarray(0, most)) === 0) return most;
+  return a.findIndex((byte, at) => byte !== b[at]);
+}

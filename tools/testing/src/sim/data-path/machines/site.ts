@@ -1,0 +1,75 @@
+import type { Random } from '@rfs/base/env';
+import { isDefect } from '@rfs/base/failure';
+import type { LogFields, Logger } from '@rfs/base/log';
+import { InvariantViolation } from '../../world/invariant.js';
+import { type ClockFaults, SimProcess } from '../../world/process.js';
+import type { SimScheduler } from '../../world/scheduler.js';
+import type { SimTcp } from './tcp.js';
+
+/** The number of events that are queued at once. */
+const BATCH = 256;
+
+/** What all machines with real datanodes and clients share: the event loop, the network and the log. */
+export class SimSite {
+  readonly scheduler: SimScheduler;
+  readonly tcp: SimTcp;
+  readonly random: Random;
+  private readonly print: ((line: string) => void) | undefined;
+  private failure: InvariantViolation | undefined;
+
+  /** @param print gets the lines of all logs */
+  constructor(tcp: SimTcp, random: Random, print: ((line: string) => void) | undefined) {
+    this.scheduler = tcp.scheduler;
+    this.tcp = tcp;
+    this.random = random;
+    this.print = print;
+  }
+
+  /** Ends the run because of an error that nothing may cause. */
+  readonly fail = (error: unknown): void => {
+    this.failure ??=
+      error instanceof InvariantViolation ? error : new InvariantViolation('exception', String((error as Error).stack));
+  };
+
+  /**
+   * Runs events until `isDone` returns true. Rejects with the first violation. Each event is a task of Node's event loop,
+   * so all promises and streams have come to rest before the next one. That makes asynchronous code deterministic.
+   */
+  async runUntil(isDone: () => boolean): Promise<void> {
+    let isOver = false;
+    const step = (): void => {
+      try {
+        isOver ||= this.failure !== undefined || isDone() || !this.scheduler.step();
+      } catch (error) {
+        this.fail(error);
+      }
+    };
+    process.on('uncaughtException', this.fail);
+    while (!isOver) {
+      for (let count = 0; count < BATCH; count++) setImmediate(step);
+      await new Promise((resolve) => setImmediate(resolve));
+    }
+    process.off('uncaughtException', this.fail);
+    if (this.failure !== undefined) throw this.failure;
+  }
+
+  newProcess(clock: ClockFaults): SimProcess {
+    return new SimProcess(this.scheduler, clock, (work) => work());
+  }
+
+  /** A log in which any error that shows a bug ends the run. */
+  logOf(name: string): Logger {
+    const write = (message: string, facts: LogFields = {}): void => {
+      if (facts.error instanceof InvariantViolation || isDefect(facts.error)) this.fail(facts.error);
+      this.print?.(
+        `${(this.scheduler.nowMs / 1000).toFixed(4)} ${name}: ${message} ${JSON.stringify(facts, withErrorsAsText)}`,
+      );
+    };
+    const log: Logger = { debug: write, info: write, warn: write, error: write, child: () => log, writes: () => true };
+    return log;
+  }
+}
+
+function withErrorsAsText(_key: string, value: unknown): unknown {
+  return value instanceof Error ? value.message : value;
+}

@@ -1,0 +1,232 @@
+import type { Random } from '@rfs/base/env';
+import { NO_LINK_FAULTS } from '../world/network.js';
+import type { DataPathClient } from './client.js';
+import type { Ledger } from './ledger.js';
+import type { DatanodeMachine } from './machines/datanode.js';
+import type { SimDisk } from './machines/disk.js';
+import type { SimHost } from './machines/tcp.js';
+import { type DataPathFault, pick } from './plan.js';
+import type { DataPathWorld } from './world.js';
+
+/** In a rolling restart, the operator waits this long after a datanode is back. */
+const ROLLING_PAUSE_MS = 4000;
+const SHORT_PAUSE_MS = 15_000;
+const POLL_MS = 250;
+
+/** A client's machine. A client that is killed is started again. */
+export interface ClientMachine {
+  readonly host: SimHost;
+  client: DataPathClient;
+  restart(): void;
+}
+
+/** Ends a fault. */
+type Repair = () => void;
+
+/** Injects the faults that the plan has drawn, several at a time. */
+export class DataPathNemesis {
+  faults = 0;
+  private readonly world: DataPathWorld;
+  private readonly ledger: Ledger;
+  private readonly clients: readonly ClientMachine[];
+  private readonly random: Random;
+  private readonly repairs = new Set<Repair>();
+  private isEnding = false;
+
+  constructor(world: DataPathWorld, ledger: Ledger, clients: readonly ClientMachine[]) {
+    this.world = world;
+    this.ledger = ledger;
+    this.clients = clients;
+    this.random = world.site.random.fork('nemesis');
+  }
+
+  start(): void {
+    const { scenario, durationMs } = this.world.plan;
+    if (scenario === 'mixed') this.strikeLater();
+    else if (scenario === 'rolling restart') this.restartInTurn(0);
+    else if (scenario === 'short pauses') this.pauseInTurn();
+    else
+      this.after(this.random.below(durationMs / 4), () =>
+        this.strike(pick(this.random, ['pause a datanode', 'isolate a datanode']), Number.POSITIVE_INFINITY),
+      );
+  }
+
+  /** Repairs everything. No new faults happen. */
+  end(): void {
+    this.isEnding = true;
+    for (const repair of this.repairs) this.repair(repair);
+  }
+
+  private strikeLater(): void {
+    const { faults, faultMs, outageMs, maxFaults } = this.world.plan;
+    this.after(this.random.below(2 * faultMs), () => {
+      if (this.repairs.size < maxFaults) this.strike(pick(this.random, faults), this.random.below(outageMs));
+      this.strikeLater();
+    });
+  }
+
+  private strike(fault: DataPathFault, forMs: number): void {
+    const machine = pick(this.random, this.world.datanodes);
+    this.world.site.logOf('nemesis').info(fault, { datanode: machine.host.name, forMs });
+    const repair = this.inject[fault](machine);
+    this.faults++;
+    if (repair === undefined) return;
+    this.repairs.add(repair);
+    if (Number.isFinite(forMs)) this.after(forMs, () => this.repair(repair));
+  }
+
+  private repair(repair: Repair): void {
+    if (this.repairs.delete(repair)) repair();
+  }
+
+  private pauseInTurn(): void {
+    const forMs = this.random.below(SHORT_PAUSE_MS);
+    this.strike('pause a datanode', forMs);
+    this.after(forMs + POLL_MS, () => this.pauseInTurn());
+  }
+
+  private restartInTurn(turn: number): void {
+    const { datanodes, site } = this.world;
+    const machine = datanodes[turn % datanodes.length]!;
+    const goOn = (): void => {
+      if (this.world.isInService(machine)) this.after(ROLLING_PAUSE_MS, () => this.restartInTurn(turn + 1));
+      else this.after(POLL_MS, goOn);
+    };
+    this.faults++;
+    machine.stop(() =>
+      site.scheduler.after(this.random.below(ROLLING_PAUSE_MS), () => {
+        machine.start();
+        goOn();
+      }),
+    );
+  }
+
+  /** Each fault gets a random datanode, which not all of them use. */
+  private readonly inject: Record<DataPathFault, (machine: DatanodeMachine) => Repair | undefined> = {
+    'kill a datanode': (machine) => {
+      machine.kill();
+      return () => machine.start();
+    },
+    'kill a worker': (machine) => void machine.killWorker(),
+    'stop a datanode': (machine) => {
+      const stopped = new Promise<void>((resolve) => machine.stop(resolve));
+      return () => void stopped.then(() => machine.start());
+    },
+    'pause a datanode': (machine) => {
+      machine.pause();
+      return () => machine.resume();
+    },
+    'pause the workers': (machine) => {
+      machine.pause(true);
+      return () => machine.resume();
+    },
+    'kill a client': () => void pick(this.random, this.clients).restart(),
+    'pause a client': () => {
+      const { process } = pick(this.random, this.clients).client;
+      process.pause();
+      return () => process.resume(this.random);
+    },
+    'take a lease': () => {
+      const open = this.ledger.files.filter(({ isSettled }) => !isSettled);
+      return void (open.length > 0 && pick(this.random, this.clients).client.takeLease(pick(this.random, open)));
+    },
+    'crash a namenode': () => {
+      const { cluster, plan } = this.world;
+      const member = cluster.leader() ?? pick(this.random, cluster.members);
+      return void (member.isOn && cluster.crash(member, this.random.below(plan.outageMs)));
+    },
+    'pause a namenode': () => {
+      const process = pick(this.random, this.world.cluster.members).running?.process;
+      process?.pause();
+      return () => process?.resume(this.random);
+    },
+    'cut a link': ({ host }) => {
+      const link = [host.endpoint, pick(this.random, this.endpoints)] as const;
+      return this.cut([this.random.below(2) === 0 ? link : [link[1], link[0]]]);
+    },
+    'isolate a datanode': ({ host: { endpoint } }) =>
+      this.cut(
+        this.endpoints.flatMap(
+          (other) =>
+            [
+              [endpoint, other],
+              [other, endpoint],
+            ] as const,
+        ),
+      ),
+    'lose packets': () => {
+      const { network } = this.world.cluster;
+      network.linkFaults = {
+        ...NO_LINK_FAULTS,
+        lossOneIn: pick(this.random, [5, 50]),
+        delayMs: pick(this.random, [1, 100]),
+      };
+      return () => {
+        network.linkFaults = { ...NO_LINK_FAULTS };
+      };
+    },
+    'slow disk': (machine) => this.afflict(machine, 'slow'),
+    'hung disk': (machine) => this.afflict(machine, 'hung'),
+    'full disk': (machine) => this.afflict(machine, 'full'),
+    'failed disk': (machine) => {
+      this.afflict(machine, 'failed');
+      this.ledger.excuseLosses();
+      return () => {
+        machine.replaceFailedDisks();
+        machine.start();
+      };
+    },
+    'power cut': (machine) => this.loseBytes(machine, (each) => each.losePower()),
+    'lose unsynced bytes': (machine) => this.loseBytes(machine, (each) => each.loseUnsynced()),
+  };
+
+  private get endpoints(): number[] {
+    const { cluster, datanodes } = this.world;
+    return [...cluster.members, ...[...datanodes, ...this.clients].map(({ host }) => host)].map(
+      ({ endpoint }) => endpoint,
+    );
+  }
+
+  private cut(links: readonly (readonly [from: number, to: number])[]): Repair {
+    const { network } = this.world.cluster;
+    for (const link of links) network.sever(...link);
+    return () => {
+      for (const link of links) network.mend(...link);
+    };
+  }
+
+  private afflict(machine: DatanodeMachine, condition: SimDisk['condition']): Repair | undefined {
+    const disk = pick(this.random, machine.disks);
+    if (disk.condition !== 'good') return undefined;
+    disk.condition = condition;
+    machine.mayExit ||= condition !== 'slow';
+    return () => {
+      disk.condition = 'good';
+    };
+  }
+
+  /** Strikes `first` and any subset of the others. The rest may be killed too, and so may the clients. They return one by one. */
+  private loseBytes(first: DatanodeMachine, lose: (machine: DatanodeMachine) => void): Repair {
+    const { random, world } = this;
+    const [losingPercent, killedPercent] = [pick(random, [0, 0, 50, 100]), pick(random, [0, 100])];
+    const stopped: DatanodeMachine[] = [];
+    for (const machine of world.datanodes) {
+      const loses = machine === first || random.below(100) < losingPercent;
+      if (!loses && random.below(100) >= killedPercent) continue;
+      machine.log.info(loses ? 'loses unsynced bytes' : 'is killed');
+      if (loses) lose(machine);
+      else machine.kill();
+      stopped.push(machine);
+      this.after(random.below(world.plan.outageMs), () => machine.start());
+    }
+    for (const machine of this.clients) if (random.below(2) === 0) machine.restart();
+    this.ledger.excuseLosses();
+    return () => {
+      for (const machine of stopped) machine.start();
+    };
+  }
+
+  private after(delayMs: number, action: () => void): void {
+    this.world.site.scheduler.after(delayMs, () => this.isEnding || action());
+  }
+}

@@ -1,0 +1,127 @@
+import { type Config, clientOptions, datanodeOptions, loadConfig } from '@rfs/base/config';
+import type { Random } from '@rfs/base/env';
+import { seededRandom } from '@rfs/base/system';
+import { SIM_SUPERUSER } from '../clients/calls.js';
+import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
+
+/** Faults after which all written bytes still exist. */
+const OUTAGES = [
+  'kill a datanode',
+  'kill a worker',
+  'stop a datanode',
+  'pause a datanode',
+  'pause the workers',
+  'kill a client',
+  'pause a client',
+  'take a lease',
+  'crash a namenode',
+  'pause a namenode',
+  'cut a link',
+  'isolate a datanode',
+  'lose packets',
+  'slow disk',
+  'hung disk',
+  'full disk',
+] as const;
+const LOSSES = ['power cut', 'lose unsynced bytes', 'failed disk'] as const;
+/**
+ * Runs with a single kind of fault, in which more is promised. In the first two, no write may fail or wait for more than one
+ * timeout. Pauses that are shorter than the timeout must not disturb an idle writer. Other runs mix their faults.
+ */
+const SCENARIOS = ['rolling restart', 'silent datanode', 'short pauses'] as const;
+const JOBS = ['create', 'append', 'truncate', 'read', 'replicate', 'recover', 'delete'] as const;
+const STEPS = ['write', 'hflush', 'hsync', 'idle'] as const;
+
+export type DataPathFault = (typeof OUTAGES)[number] | (typeof LOSSES)[number];
+export type ClientJob = (typeof JOBS)[number];
+export type WriterStep = (typeof STEPS)[number];
+
+/** What a seed has drawn (swarm testing). In the lists, an entry appears as often as its weight says, or not at all. */
+export type DataPathPlan = Readonly<ReturnType<typeof drawPlan>>;
+
+export function pick<T>(random: Random, choices: readonly T[]): T {
+  return choices[random.below(choices.length)]!;
+}
+
+export function drawPlan(seed: number) {
+  const random = seededRandom(`${seed} plan`);
+  const one = <const T>(...choices: T[]): T => pick(random, choices);
+  const weighted = <T>(all: readonly T[], ...weights: number[]): T[] =>
+    all.flatMap((each) => Array<T>(one(...weights)).fill(each));
+  const scenario = one(...SCENARIOS, ...Array<'mixed'>(12).fill('mixed'));
+  const isStriped = scenario === 'mixed' && one(true, false, false, false);
+  const bytesPerChecksum = one(16, 64, 512);
+  const faults: DataPathFault[] = [
+    one(...OUTAGES),
+    ...weighted(OUTAGES, 0, 0, 0, 1, 3),
+    ...(isStriped ? [] : weighted(LOSSES, 0, 0, 2, 6)),
+  ];
+  return {
+    scenario,
+    mayWritesFail: scenario === 'mixed' || scenario === 'short pauses',
+    faults,
+    /** Faults end after this time, or after this many events. */
+    maxEvents: scenario === 'rolling restart' ? 100_000 : 30_000,
+    durationMs: scenario === 'rolling restart' ? 200_000 : 60_000,
+    /** The average time between two faults, and the longest that one lasts. */
+    faultMs: one(500, 1000, 3000),
+    outageMs: one(500, 3000, 10_000, 30_000),
+    /** How many faults may last at the same time. */
+    maxFaults: one(1, 2, 3, 6),
+    namenodes: one(1, 1, 1, 3),
+    datanodes: isStriped || scenario !== 'mixed' ? one(5, 6, 7) : one(3, 3, 4, 5),
+    disks: one(1, 2, 3),
+    workers: one(1, 2),
+    clients: one(2, 3, 4),
+    jobs: ['create', 'read', 'recover', ...weighted(JOBS, 0, 1, 3)] satisfies ClientJob[],
+    steps: [
+      'write',
+      'write',
+      ...(scenario === 'mixed' ? [] : (['hflush', 'idle'] as const)),
+      ...weighted(STEPS, 0, 1, 2),
+    ] satisfies WriterStep[],
+    /** The longest pause of a client between two steps, and the longest time for which a writer is idle. */
+    thinkMs: scenario === 'mixed' ? one(100, 400, 1500) : 1500,
+    idleMs: scenario === 'mixed' ? one(2000, 10_000, 50_000) : one(10_000, 100_000, 200_000),
+    /** Half of all files are erasure-coded. */
+    isStriped,
+    replications: scenario === 'mixed' ? one([3], [3], [2, 3], [1, 2, 3]) : [3],
+    bytesPerChecksum,
+    blockBytes: 1024 * one(2, 8, 32),
+    packetBytes: one(1024, 4096),
+    packetsInFlight: one(1, 4, 80),
+    writeBytes: one(40, 1500, 10_000),
+    socketBufferBytes: one(700, 8192, 1 << 20),
+    socketTimeoutMs: scenario === 'short pauses' ? 60_000 : one(3000, 10_000, 60_000),
+    syncsOnClose: one(true, false, false, false),
+    replacesDatanodes: scenario === 'mixed' ? one('DEFAULT', 'ALWAYS', 'NEVER') : 'DEFAULT',
+    isBestEffort: scenario === 'mixed' && one(true, false),
+  };
+}
+
+/** The configuration of the clients and datanodes. All other settings have their defaults. */
+export function configOf(plan: DataPathPlan, namenodes: readonly string[], hostName: string): Config {
+  const settings = {
+    'fs.defaultFS': 'hdfs://sim',
+    'dfs.nameservices': 'sim',
+    'dfs.ha.namenodes.sim': namenodes.map((_, at) => `n${at}`).join(),
+    ...Object.fromEntries(namenodes.map((address, at) => [`dfs.namenode.rpc-address.sim.n${at}`, address])),
+    'hadoop.user.group.static.mapping.overrides': `${SIM_SUPERUSER}=supergroup`,
+    'dfs.heartbeat.interval': `${SIM_DATANODE_HEARTBEAT_MS}ms`,
+    'dfs.datanode.hostname': hostName,
+    'dfs.datanode.data.dir': Array.from({ length: plan.disks }, (_, at) => `/data${at}`).join(),
+    'dfs.datanode.failed.volumes.tolerated': -1,
+    'dfs.datanode.disk.check.timeout': '60s',
+    'dfs.datanode.synconclose': plan.syncsOnClose,
+    'rfs.datanode.workers': plan.workers,
+    'dfs.blocksize': plan.blockBytes,
+    'dfs.bytes-per-checksum': plan.bytesPerChecksum,
+    'dfs.client-write-packet-size': plan.packetBytes,
+    'dfs.client.write.max-packets-in-flight': plan.packetsInFlight,
+    'dfs.client.socket-timeout': plan.socketTimeoutMs,
+    'dfs.client.block.write.replace-datanode-on-failure.policy': plan.replacesDatanodes,
+    'dfs.client.block.write.replace-datanode-on-failure.best-effort': plan.isBestEffort,
+  };
+  const properties = Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value)]));
+  return loadConfig({ ...clientOptions, ...datanodeOptions }, { properties, system: { 'user.name': SIM_SUPERUSER } });
+}
