@@ -238,7 +238,8 @@ export async function loadRbwReplica(
   const paths = replicaPaths(volume.directories.rbw, blockId, stamp);
   const replica = new UnfinalizedReplica(blockId, stamp, volume, 'RWR');
   await breakHardLinks(files, replica, paths);
-  const survivor = await truncateToVerified(files, paths, sameBoot ? 'last chunk' : 'all chunks');
+  // A file system can lose any unsynced page without a reboot too.
+  const survivor = await truncateToVerified(files, paths, 'all chunks');
   replica.setLength(survivor.lengthBytes);
 
   replica.hasAllAcked = await hasAllAcked(files, paths, survivor, sameBoot);

@@ -100,6 +100,17 @@ test('after a crash the acknowledged data is left, and data without matching che
   await fixture.end();
 });
 
+test('a replica whose file system has lost unsynced pages without a reboot is cut to its verified prefix', async () => {
+  const fixture = await new ReplicaStoreFixture().start();
+  const data = seededBytes(5000);
+  const writer = await createTestReplica(fixture.store, makeTestBlock(7));
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
+  fs.writeFileSync((await writer.replica.paths()).data, Buffer.from(data).fill(0, 1024));
+  await fixture.crash();
+  assert.deepEqual(await readTestReplicaContent(fixture.store, 7), data.subarray(0, 1024));
+  await fixture.end();
+});
+
 test('after a power loss it is unknown how much data was acknowledged, also at later starts', async () => {
   const fixture = await new ReplicaStoreFixture(1).start();
   const data = seededBytes(700);

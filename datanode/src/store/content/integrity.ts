@@ -25,8 +25,8 @@ const SECTOR_BYTES = 512;
  * Truncates a replica in `rbw` to the prefix that matches its checksums (BlockPoolSlice.validateIntegrityAndSetLength).
  * HDFS drops a last chunk that does not match its checksum. rfs keeps the longest prefix of that chunk that matches,
  * because the prefix was acknowledged before the crash interrupted a write to the chunk.
- * @param suspect which chunks to verify. Data is written before its checksums, so after a process crash only the last
- * chunk can be incomplete. After a power loss, any page of either file can be missing.
+ * @param suspect which chunks to verify. Data is written before its checksums, so after a failed write only the last
+ * chunk can be incomplete. After a power loss or a failure of the file system, any page of either file can be missing.
  */
 export async function truncateToVerified(
   files: FileSystem,

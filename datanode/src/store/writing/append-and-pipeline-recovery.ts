@@ -219,7 +219,7 @@ async function reopen(
 
 /**
  * Truncates a replica for its new pipeline. The caller has compared its stamp and length with those of the writer. For a
- * replica from before a restart, that proves that it has all acknowledged bytes: after a reboot, the startup scan has
+ * replica from before a restart, that proves that it has all acknowledged bytes: the startup scan has
  * kept only the bytes that match their checksums.
  */
 async function truncateForPipeline(
