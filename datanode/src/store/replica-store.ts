@@ -76,6 +76,8 @@ export interface ReplicaStoreOptions {
 export class ReplicaStore {
   readonly files: FileSystem;
   readonly backgroundFiles: FileSystem;
+  /** By the wall clock, like the modification times of files. */
+  readonly openedMs: number;
   readonly clock: Clock;
   readonly poolId: string;
   readonly events: ReplicaChangeListener;
@@ -98,6 +100,7 @@ export class ReplicaStore {
     this.files = options.files;
     this.backgroundFiles = options.backgroundFiles ?? options.files;
     this.clock = options.clock;
+    this.openedMs = options.clock.nowMs();
     this.poolId = options.poolId;
     this.choice = options.choice;
     this.events = options.events;

@@ -223,6 +223,20 @@ test('a replica from before a restart takes part in a recovery as RWR, also with
   await fixture.end();
 });
 
+test('a finalized replica from before a restart counts as RWR, unless the namenode has its length', async () => {
+  const fixture = await new ReplicaStoreFixture().start();
+  const { store } = fixture;
+  const stateOf = async (id: number, modifiedMs: number, recordedBytes: number) => {
+    await storeTestReplica(store, makeTestBlock(id), seededBytes(700));
+    fs.utimesSync((await store.pathsOf(store.view(id as BlockId)!)).data, new Date(modifiedMs), new Date(modifiedMs));
+    return (await initReplicaRecovery(store, makeTestBlock(id, 1001, recordedBytes), 1002))?.originalState;
+  };
+  assert.equal(await stateOf(14, store.openedMs - 5000, 0), 'RWR');
+  assert.equal(await stateOf(15, store.openedMs - 5000, 700), 'FINALIZED');
+  assert.equal(await stateOf(16, store.openedMs + 5000, 0), 'FINALIZED');
+  await fixture.end();
+});
+
 test('block recovery truncates the replica to the agreed length and gives it the recovery stamp', async () => {
   const fixture = await new ReplicaStoreFixture().start();
   const data = seededBytes(2000);

@@ -5,7 +5,7 @@ import { copyFile, withOpenFile } from '../compress-dedup/data-file.js';
 import { readChecksumFormat, truncateReplica } from '../content/last-chunk.js';
 import { isOutOfSpace } from '../disk/resource-exhaustion.js';
 import { replicaDiskUsage } from '../disk/space.js';
-import type { ReplicaStore } from '../replica-store.js';
+import type { ReplicaStore, ReplicaView } from '../replica-store.js';
 import { type ReplicaState, UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, truncateUnfinalizedReplica } from './append-and-pipeline-recovery.js';
@@ -45,6 +45,8 @@ export function initReplicaRecovery(
         `THIS IS NOT SUPPOSED TO HAPPEN: replica.getGenerationStamp() >= recoveryId = ${recoveryId}, ${text}`,
       );
     }
+    const wasFinalized = (store.openReplica(block.blockId)?.recoveredFrom ?? view.state) === 'FINALIZED';
+    const isDoubtful = wasFinalized && (await mayHaveLostItsEnd(store, view, block));
     const open = store.openReplica(block.blockId) ?? finalizedForRecovery(store, block.blockId);
     if (open.state === 'RUR' && open.recoveryId >= recoveryId) {
       throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
@@ -55,10 +57,20 @@ export function initReplicaRecovery(
       blockId: open.blockId,
       generationStamp: open.generationStamp,
       lengthBytes: open.onDiskBytes,
-      originalState: open.recoveredFrom,
+      originalState: isDoubtful ? 'RWR' : open.recoveredFrom,
     };
   });
   return store.unlessStalled(block.blockId, reserving);
+}
+
+/**
+ * True for a finalized replica from before a restart whose length the namenode does not confirm. A pipeline finalizes its
+ * replicas without a sync, so this one may be shorter than the others, and must not decide the recovery alone.
+ */
+async function mayHaveLostItsEnd(store: ReplicaStore, view: ReplicaView, block: Block): Promise<boolean> {
+  if (view.generationStamp !== block.generationStamp || view.lengthBytes === block.lengthBytes) return false;
+  const [stats] = await store.files.stats([(await store.pathsOf(view)).data]);
+  return (stats?.modifiedMs ?? 0) < store.openedMs;
 }
 
 /**
