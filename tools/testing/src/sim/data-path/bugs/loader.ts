@@ -2,6 +2,7 @@ import type { LoadHook } from 'node:module';
 import { withPlantedBugs } from './planted-bugs.js';
 
 /** Plants the bugs while modules are loaded, so the product has no switches for them. */
+/** @public Node.js calls this hook. */
 export const load: LoadHook = async (url, context, next) => {
   const loaded = await next(url, context);
   return loaded.format === 'module'
