@@ -1,7 +1,6 @@
 import type { Address, Config } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
-import { systemNetwork } from '@rfs/base/network';
 import { exceptionSpecOf } from '@rfs/protocol/exceptions';
 import type {
   BlocksWithLocationsProto,
@@ -67,7 +66,7 @@ export class NamenodeConnector {
     this.files = new DfsClient({ ...login, authority, config, random: random.fork('files') });
     this.namenodes = new NamenodeGroup({ ...login, addresses, name: authority, settings, random });
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
-    this.dialer = new DatanodeDialer(settings, { clock, network: systemNetwork }, fetchKey);
+    this.dialer = new DatanodeDialer(settings, clock, fetchKey);
     this.tokenFormat = blockTokenFormatOf(config);
     this.clock = clock;
     this.random = random.fork('connector');

@@ -185,7 +185,7 @@ export class DfsClient {
       withToken: (token) => (this.credentials ?? Credentials.ofClient(config)).withToken(token),
     };
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
-    this.dialer = new DatanodeDialer(this.settings, { clock, network }, fetchKey, options.unref);
+    this.dialer = new DatanodeDialer(this.settings, clock, fetchKey, network, options.unref);
     this.connections = new DatanodeReadConnections(this.dialer, this.settings, clock);
     this.slowDatanodes = options.slowDatanodes ?? new SlowDatanodes(this.settings.slowReplicaMs, clock);
     // HDFS's tools recognize lease holders by names of this form (DFSClient).

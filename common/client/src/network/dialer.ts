@@ -1,3 +1,5 @@
+import type { Clock } from '@rfs/base/env';
+import { systemNetwork } from '@rfs/base/network';
 import type { DataEncryptionKeyProto, DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
 import { DataTransferHandshakeRefused, type DataTransferLogin, encryptionKeyLogin } from '@rfs/protocol/sasl';
 import { blockTokenLogin } from '@rfs/protocol/tokens';
@@ -23,9 +25,15 @@ export class DatanodeDialer {
   private cached: CachedKey | undefined;
 
   /** @param unref true when the connections must not keep the process alive */
-  constructor(settings: ClientSettings, env: DialEnv, fetchKey: EncryptionKeySource, unref = false) {
+  constructor(
+    settings: ClientSettings,
+    clock: Clock,
+    fetchKey: EncryptionKeySource,
+    network = systemNetwork,
+    unref = false,
+  ) {
     this.settings = settings;
-    this.env = env;
+    this.env = { clock, network };
     this.fetchKey = fetchKey;
     this.unref = unref;
   }

@@ -36,7 +36,7 @@ export class RemoteBlockReaders {
   ) {
     this.settings = settings;
     this.clock = clock;
-    this.dialer = new DatanodeDialer(settings, { clock, network }, async () => encryptionKey());
+    this.dialer = new DatanodeDialer(settings, clock, async () => encryptionKey(), network);
     this.connections = new DatanodeReadConnections(this.dialer, settings, clock);
   }
 

@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import type { TestContext } from 'node:test';
 import { clientOptions, loadConfig } from '@rfs/base/config';
-import { systemNetwork } from '@rfs/base/network';
 import { VirtualClock } from '@rfs/base/system';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
 import { DatanodeDialer } from '@rfs/client/network';
@@ -82,7 +81,7 @@ export class PipelineTestCluster {
       placement: {},
       isAppend: append,
       namenodes,
-      dialer: new DatanodeDialer(settings, { clock: this.clock, network: systemNetwork }, async () => undefined),
+      dialer: new DatanodeDialer(settings, this.clock, async () => undefined),
       settings,
       clock: this.clock,
       localReplicas: undefined,

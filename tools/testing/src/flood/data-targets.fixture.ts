@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
-import { systemNetwork } from '@rfs/base/network';
 import { systemClock } from '@rfs/base/system';
 import { DatanodeDialer } from '@rfs/client/network';
 import { SASL_TRANSFER_MAGIC } from '@rfs/protocol/sasl';
@@ -39,14 +38,10 @@ async function send(harness: FloodCluster, user: FloodUser | undefined, pieces: 
     onEnd();
     return true;
   };
-  const socket = await new DatanodeDialer(settings, { clock: systemClock, network: systemNetwork }, fetchKey).dial(
-    locs[0]!.id,
-    blockToken,
-    {
-      bytes,
-      closed: onEnd,
-    },
-  );
+  const socket = await new DatanodeDialer(settings, systemClock, fetchKey).dial(locs[0]!.id, blockToken, {
+    bytes,
+    closed: onEnd,
+  });
   if (socket instanceof Error) throw socket;
   harness.closeAfterFlood(() => socket.destroy());
   socket.send(pieces);
