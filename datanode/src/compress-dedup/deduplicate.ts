@@ -42,8 +42,8 @@ export async function deduplicateReplica(
     if (view.volume === volume) await replaceDataFile(store, view, staged.data);
     else {
       await copyChecksums(store, view, volume, staged);
-      await store.serialized(view.blockId, () =>
-        completeVolumeMove(store, view, volume, staged, { digest, deleteHint: '' }),
+      await store.serialized(view.blockId, (locked) =>
+        completeVolumeMove(locked, view, volume, staged, { digest, deleteHint: '' }),
       );
     }
     return Outcome.DONE;
@@ -57,7 +57,7 @@ export async function deduplicateReplica(
  * content cannot change. Returns false if the file has reached the file system's link limit.
  */
 function linkTo(store: ReplicaStore, source: ReplicaView, staged: string): Promise<boolean> {
-  return store.serialized(source.blockId, async () => {
+  return store.serialized(source.blockId, async (locked) => {
     store.checkUnchanged(source);
     try {
       await store.files.link(store.pathsAt(source.volume, source.blockId, source.generationStamp).data, staged);
@@ -65,7 +65,7 @@ function linkTo(store: ReplicaStore, source: ReplicaView, staged: string): Promi
       if ((error as NodeJS.ErrnoException).code === 'EMLINK') return false;
       throw error;
     }
-    await updateSpaceSavings(store, source);
+    await updateSpaceSavings(locked, source);
     return true;
   });
 }

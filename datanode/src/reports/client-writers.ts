@@ -74,8 +74,8 @@ export class ClientWriterChecks {
     const isLate = () => store.has(replica) && replica.state === 'RBW' && replica.generationStamp === generationStamp;
     if (!isLate()) return;
     await store
-      .withoutWriter(blockId, async () => {
-        if (isLate()) await deleteReplica(store, store.view(blockId)!, false);
+      .withoutWriter(blockId, async (locked) => {
+        if (isLate()) await deleteReplica(locked, store.view(blockId)!, false);
       })
       .catch((error: Error) => store.diskError(replica.volume, error));
   }

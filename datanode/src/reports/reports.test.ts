@@ -398,7 +398,8 @@ test('a new leader gets more damaged replicas than fit into one report', async (
   await namenode.until(() => namenode.reports.length === 1);
   const store = fixture.service.store!;
   const blocks = Array.from({ length: 5000 }, (_, index) => createReportedBlock(index + 1));
-  for (const { blockId, generationStamp } of blocks) store.adopt(fixture.volume, blockId, generationStamp, 10);
+  for (const { blockId, generationStamp } of blocks)
+    store.whileLoading(blockId, (locked) => locked.adopt(fixture.volume, generationStamp, 10));
   t.mock.method(store.files, 'list', async () => blocks.map(({ blockId }) => String(blockId)), { times: 1 });
   await fixture.volume.damaged.load();
   namenode.state = HaState.ACTIVE;

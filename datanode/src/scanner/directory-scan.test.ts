@@ -82,7 +82,7 @@ test('checksums without their data file go to the trash, unless the data is in r
   fs.renameSync(node.paths(1).meta, `${rbw}/blk_1_1001.meta`);
   await node.fixture.crash();
   fs.rmSync(node.paths(3).data);
-  node.store.forget(node.store.view(4 as BlockId)!);
+  await node.store.serialized(4 as BlockId, async (locked) => locked.forget(node.store.view(locked.blockId)!));
   fs.renameSync(skipped.data, `${rbw}/blk_4`);
   await compare(node);
   assert.deepEqual(fs.readdirSync(`${trash}/1`).sort(), ['1_1001.meta', '2_1001.meta', '3_1001.meta']);

@@ -243,9 +243,9 @@ export class DirectoryScanner {
     store.diskError(volume, error);
     for (const blockId of volume.isUnverified ? unchecked : []) {
       volume.hasSkippedReplicas ||= errorMayHideIntactReplica(error);
-      await store.serialized(blockId, async () => {
+      await store.serialized(blockId, async (locked) => {
         const view = store.view(blockId);
-        if (view?.volume === volume && view.state === 'FINALIZED') store.forget(view);
+        if (view?.volume === volume && view.state === 'FINALIZED') locked.forget(view);
       });
     }
   }

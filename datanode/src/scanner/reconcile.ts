@@ -7,6 +7,7 @@ import {
   deleteReplica,
   halfMovedReplicaPaths,
   inspectDataFile,
+  type LockedBlock,
   type ReplicaStore,
   type ReplicaView,
   reportFinalizedReplica,
@@ -44,12 +45,12 @@ export class ReplicaReconciler {
   async check(volume: Volume, blockId: BlockId, stamp: GenerationStamp | null): Promise<void> {
     const { store, counters } = this.options;
     // The lock is held until the deletion. Otherwise it could hit the same replica, found meanwhile on another volume.
-    await store.serialized(blockId, async () => {
-      const gone = await this.settle(volume, blockId, stamp);
+    await store.serialized(blockId, async (locked) => {
+      const gone = await this.settle(locked, volume, stamp);
       if (gone === null) return;
       this.warn('a replica is no longer on disk', volume, blockId);
       // If the data file has come back meanwhile, it goes to the trash.
-      await deleteReplica(store, gone, true);
+      await deleteReplica(locked, gone, true);
       counters.missing++;
     });
   }
@@ -58,8 +59,12 @@ export class ReplicaReconciler {
    * Returns the replica that must be removed from memory. Returns null when there is no difference or when it was
    * resolved.
    */
-  private async settle(volume: Volume, blockId: BlockId, stamp: GenerationStamp | null): Promise<ReplicaView | null> {
-    const { store } = this.options;
+  private async settle(
+    locked: LockedBlock,
+    volume: Volume,
+    stamp: GenerationStamp | null,
+  ): Promise<ReplicaView | null> {
+    const { store, blockId } = locked;
     if (volume.failure !== null || store.openReplica(blockId) !== undefined) return null;
     const view = store.view(blockId);
     const paths = store.pathsAt(volume, blockId, stamp ?? view?.generationStamp ?? (0 as GenerationStamp));
@@ -67,34 +72,40 @@ export class ReplicaReconciler {
     if (file === null) {
       // The checksums of a replica that is in memory go to the trash when that replica is deleted.
       if (stamp !== null && (view?.volume !== volume || view.generationStamp !== stamp))
-        await this.trashChecksums(volume, blockId, stamp);
+        await this.trashChecksums(locked, volume, stamp);
       if (view?.volume !== volume) return null;
       await requireVolumePresent(store, volume);
       return view;
     }
-    if (view === null) await this.adopt(volume, blockId, stamp, file);
-    else if (view.volume === volume) await this.compare(view, stamp, file);
-    else await this.chooseOne(view, volume, stamp, file);
+    if (view === null) await this.adopt(locked, volume, stamp, file);
+    else if (view.volume === volume) await this.compare(locked, view, stamp, file);
+    else await this.chooseOne(locked, view, volume, stamp, file);
     return null;
   }
 
   private async adopt(
+    locked: LockedBlock,
     volume: Volume,
-    blockId: BlockId,
     stamp: GenerationStamp | null,
     file: DataFileInfo,
   ): Promise<void> {
     const { store, counters, suspect } = this.options;
+    const { blockId } = locked;
     this.warn('a replica on disk was not known', volume, blockId);
     counters.found++;
     // A replica without a meta file gets HDFS's oldest generation stamp, which no namenode accepts as valid.
-    store.adopt(volume, blockId, stamp ?? (0 as GenerationStamp), file.lengthBytes, file);
+    locked.adopt(volume, stamp ?? (0 as GenerationStamp), file.lengthBytes, file);
     const view = store.view(blockId)!;
-    await reportFinalizedReplica(store, view, null, '');
+    await reportFinalizedReplica(locked, view, null, '');
     suspect(blockOf(store, view), volume);
   }
 
-  private async compare(view: ReplicaView, stamp: GenerationStamp | null, file: DataFileInfo): Promise<void> {
+  private async compare(
+    locked: LockedBlock,
+    view: ReplicaView,
+    stamp: GenerationStamp | null,
+    file: DataFileInfo,
+  ): Promise<void> {
     const { store, counters, reportBad, suspect } = this.options;
     const { blockId, volume } = view;
     const { lengthBytes } = file;
@@ -104,10 +115,10 @@ export class ReplicaReconciler {
     if (!hasSums && stamp !== null && stamp !== view.generationStamp) {
       this.warn('the checksums of a replica have another generation stamp', volume, blockId, { stamp });
       counters.mismatched++;
-      store.restamp(view, stamp);
-      if (lengthBytes !== view.lengthBytes) store.correctLength(store.view(blockId)!, lengthBytes);
+      locked.restamp(view, stamp);
+      if (lengthBytes !== view.lengthBytes) locked.correctLength(store.view(blockId)!, lengthBytes);
       const now = store.view(blockId)!;
-      await reportFinalizedReplica(store, now, null, '');
+      await reportFinalizedReplica(locked, now, null, '');
       suspect(blockOf(store, now), volume);
       return;
     }
@@ -119,7 +130,7 @@ export class ReplicaReconciler {
     });
     counters.mismatched++;
     reportBad(blockOf(store, view), volume);
-    if (lengthBytes !== view.lengthBytes) store.correctLength(view, lengthBytes);
+    if (lengthBytes !== view.lengthBytes) locked.correctLength(view, lengthBytes);
   }
 
   /**
@@ -127,6 +138,7 @@ export class ReplicaReconciler {
    * one in memory.
    */
   private async chooseOne(
+    locked: LockedBlock,
     view: ReplicaView,
     volume: Volume,
     stamp: GenerationStamp | null,
@@ -144,17 +156,21 @@ export class ReplicaReconciler {
       better,
     });
     if (!better) {
-      await trashDuplicateReplica(store, found, inMemory);
+      await trashDuplicateReplica(locked, found, inMemory);
       return;
     }
-    store.forget(view);
-    await trashDuplicateReplica(store, inMemory, found);
+    locked.forget(view);
+    await trashDuplicateReplica(locked, inMemory, found);
     store.events.deleted(blockId, view.generationStamp, view.volume);
-    await this.adopt(volume, blockId, stamp, file);
+    await this.adopt(locked, volume, stamp, file);
   }
 
-  private async trashChecksums(volume: Volume, blockId: BlockId, generationStamp: GenerationStamp): Promise<void> {
-    const { store, counters } = this.options;
+  private async trashChecksums(
+    { store, blockId }: LockedBlock,
+    volume: Volume,
+    generationStamp: GenerationStamp,
+  ): Promise<void> {
+    const { counters } = this.options;
     const halfMoved = halfMovedReplicaPaths(volume, blockId, generationStamp);
     // A data file in `rbw` that the startup scan had to skip needs these checksums at the next start.
     const [data, meta] = [await store.files.sizeBytes(halfMoved.data), await store.files.sizeBytes(halfMoved.meta)];

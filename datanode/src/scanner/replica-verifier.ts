@@ -81,8 +81,8 @@ export class ReplicaVerifier {
 
   private async record(view: ReplicaView, digest: Uint8Array): Promise<void> {
     const { store } = this.options;
-    await store.serialized(view.blockId, async () => {
-      if (this.isUnchanged(view)) await recordDigest(store, view, digest);
+    await store.serialized(view.blockId, async (locked) => {
+      if (this.isUnchanged(view)) await recordDigest(locked, view, digest);
     });
   }
 

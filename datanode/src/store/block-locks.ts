@@ -13,6 +13,10 @@ export class BlockLocks {
     return result;
   }
 
+  isHeld(blockId: number): boolean {
+    return this.last.has(blockId);
+  }
+
   /** Resolves when the operations that have been started so far have ended. */
   async idle(): Promise<void> {
     await Promise.allSettled(this.last.values());

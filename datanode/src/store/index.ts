@@ -65,7 +65,8 @@ export {
   type ReadableReplica,
   ReplicaReaderFactory,
 } from './replica-reader.js';
-export type { ReplicaChangeListener, ReplicaStore, ReplicaView } from './replica-store.js';
+export type { LockedBlock, ReplicaChangeListener, ReplicaStore } from './replica-store.js';
+export type { ReplicaView } from './replica-view.js';
 export { saveReplicaMaps } from './saved-replica-map.js';
 export { errorMayHideIntactReplica, replicasFromFileNames } from './startup-scan.js';
 export {

@@ -1,5 +1,5 @@
 import { isResourceExhausted } from './disk/resource-exhaustion.js';
-import { type FinalizedReplica, resolveDuplicateReplicas } from './duplicates.js';
+import { type FinalizedReplica, mergeFinalized, mergeUnfinished } from './duplicates.js';
 import { ReplicaStore, type ReplicaStoreOptions } from './replica-store.js';
 import { readSavedReplicaMaps, type SavedReplicaMap } from './saved-replica-map.js';
 import { scanVolumeAtStartup, type VolumeScanListener } from './startup-scan.js';
@@ -48,7 +48,7 @@ async function load(
   const sink: VolumeScanListener = {
     finalized: (blockId, generationStamp, lengthBytes, volume, file) => {
       if (store.view(blockId) !== null) duplicates.push({ blockId, generationStamp, lengthBytes, volume, file });
-      else store.adopt(volume, blockId, generationStamp, lengthBytes, file);
+      else store.whileLoading(blockId, (locked) => locked.adopt(volume, generationStamp, lengthBytes, file));
     },
     open: (replica) => unfinished.push(replica),
     skipped: (path, error, volume) => {
@@ -69,5 +69,8 @@ async function load(
   const isLeft = ({ volume }: { readonly volume: Volume }): boolean => volume.failure === null;
   for (const [volume, error] of diskErrors) store.diskError(volume, error);
   await store.checks.idle();
-  await resolveDuplicateReplicas(store, duplicates.filter(isLeft), unfinished.filter(isLeft));
+  for (const found of duplicates.filter(isLeft))
+    await store.serialized(found.blockId, (locked) => mergeFinalized(locked, found));
+  for (const found of unfinished.filter(isLeft))
+    await store.serialized(found.blockId, (locked) => mergeUnfinished(locked, found));
 }

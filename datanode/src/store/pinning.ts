@@ -1,11 +1,12 @@
 import type { Block } from './block.js';
-import type { ReplicaStore, ReplicaView } from './replica-store.js';
+import type { LockedBlock, ReplicaStore } from './replica-store.js';
+import type { ReplicaView } from './replica-view.js';
 
 /**
  * Marks a finalized replica so that the balancer does not move it. As in HDFS, this is the sticky bit of the data file
  * (LocalReplica).
  */
-export function pinReplica(store: ReplicaStore, { volume, blockId, generationStamp }: Place): Promise<void> {
+export function pinReplica({ store }: LockedBlock, { volume, blockId, generationStamp }: Place): Promise<void> {
   return store.files.setSticky(store.pathsAt(volume, blockId, generationStamp).data);
 }
 

@@ -4,7 +4,8 @@ import { type Block, formatBlock } from './block.js';
 import { type ReplicaPaths, subdirOf, subdirPath } from './disk/layout.js';
 import type { ReplicaChangeCounters } from './replica-change-counters.js';
 import { SharedReplicaMap } from './replica-map.js';
-import type { ReplicaStore, ReplicaView } from './replica-store.js';
+import type { ReplicaStore } from './replica-store.js';
+import type { ReplicaView } from './replica-view.js';
 import { replicaPaths, type UnfinalizedReplica } from './unfinalized-replica.js';
 
 /**

@@ -109,7 +109,7 @@ export class ReplicaReaderFactory {
       steadyBytes: view.visibleBytes ?? 0,
       endBytes: view.onDiskBytes,
       lastChunk: async (endBytes) =>
-        meta && locator.serialized(view.blockId, () => readLastChunk(data, meta, format, endBytes)),
+        meta && readLastChunk((read) => locator.serialized(view.blockId, read), data, meta, format, endBytes),
       close: async () => (shared === null ? closeReplicaFiles(files) : cache.release(shared)),
     };
   }

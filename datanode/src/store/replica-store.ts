@@ -4,19 +4,18 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from './block.js';
 import { BlockLocks } from './block-locks.js';
-import type { DataFileInfo } from './compress-dedup/data-file.js';
 import type { DigestCatalogRecord } from './content/digest-catalog.js';
 import { DigestCatalogWriter } from './content/digest-catalog-writer.js';
 import { isSingleFileError, isWholeDiskFailure } from './disk/disk-errors.js';
 import type { FileSystem } from './disk/file-system.js';
 import type { ReplicaPaths } from './disk/layout.js';
-import { subdirOf } from './disk/layout.js';
-import { replicaDiskUsage } from './disk/space.js';
 import type { ReplicaJobRunner } from './jobs/jobs.js';
+import { dropFinalized, LockedBlockOf } from './locked-block.js';
 import { ReplicaChangeCounters } from './replica-change-counters.js';
 import { type FoundReplica, ReplicaMap } from './replica-map.js';
+import type { ReplicaView } from './replica-view.js';
 import { UnfinalizedReplicas } from './unfinalized.js';
-import { type ReplicaState, replicaPaths, UnfinalizedReplica } from './unfinalized-replica.js';
+import { replicaPaths, type UnfinalizedReplica } from './unfinalized-replica.js';
 import type { StorageType, Volume } from './volumes/volume.js';
 import { VolumeChecker } from './volumes/volume-check.js';
 import { chooseVolume, type VolumeChoosingPolicy } from './volumes/volume-choice.js';
@@ -47,18 +46,8 @@ export interface ReplicaChangeListener {
   volumeFailed(volume: Volume, volumes: readonly Volume[]): void;
 }
 
-/** A replica in any state, at the time of the request. */
-export interface ReplicaView {
-  readonly blockId: BlockId;
-  readonly generationStamp: GenerationStamp;
-  readonly state: ReplicaState;
-  /** Bytes that were received, whether they are on disk or not. */
-  readonly lengthBytes: number;
-  readonly onDiskBytes: number;
-  /** How many bytes readers may see; undefined when this is unknown. */
-  readonly visibleBytes: number | undefined;
-  readonly volume: Volume;
-}
+/** The proof that the lock of a block is held. */
+export type LockedBlock = LockedBlockOf<ReplicaStore>;
 
 export interface ReplicaStoreOptions {
   readonly files: FileSystem;
@@ -94,6 +83,7 @@ export class ReplicaStore {
   private readonly choice: VolumeChoosingPolicy;
   private readonly finalized = new ReplicaMap();
   private readonly open = new UnfinalizedReplicas();
+  private readonly tables = { finalized: this.finalized, open: this.open };
   private readonly locks = new BlockLocks();
 
   constructor(options: ReplicaStoreOptions) {
@@ -217,20 +207,34 @@ export class ReplicaStore {
     return this.open.has(replica);
   }
 
-  /** Serializes, per block, the operations that change the state of a replica. */
-  serialized<T>(blockId: BlockId, action: () => Promise<T>): Promise<T> {
-    return this.locks.run(blockId, action);
+  /** Runs `action` with the lock of the block. So the operations that change a replica run one after another. */
+  serialized<T>(blockId: BlockId, action: (locked: LockedBlock) => Promise<T>): Promise<T> {
+    return this.locks.run(blockId, async () => {
+      const locked = new LockedBlockOf(this, this.tables, blockId);
+      try {
+        return await action(locked);
+      } finally {
+        locked.expire();
+      }
+    });
+  }
+
+  /** Like `serialized`, for a synchronous action before the store is in use. PERF: a start adds millions of replicas. */
+  whileLoading(blockId: BlockId, action: (locked: LockedBlock) => void): void {
+    assert(!this.locks.isHeld(blockId), 'a replica is loaded into a store that is in use');
+    const locked = new LockedBlockOf(this, this.tables, blockId);
+    action(locked);
+    locked.expire();
   }
 
   /**
-   * Stops the writer of the replica, then runs `action` while no other operation on the block runs
-   * (MustStopExistingWriter).
+   * Stops the writer of the replica, then runs `action` with the lock of the block (MustStopExistingWriter).
    * @param copyToo also stops the writer of a copy of the block
    */
-  async withoutWriter<T>(blockId: BlockId, action: () => Promise<T>, copyToo = false): Promise<T> {
+  async withoutWriter<T>(blockId: BlockId, action: (locked: LockedBlock) => Promise<T>, copyToo = false): Promise<T> {
     for (;;) {
-      const done = await this.serialized(blockId, async () =>
-        this.open.isWritten(blockId, copyToo) ? null : { value: await action() },
+      const done = await this.serialized(blockId, async (locked) =>
+        this.open.isWritten(blockId, copyToo) ? null : { value: await action(locked) },
       );
       if (done !== null) return done.value;
       await this.open.stopWriters(blockId, copyToo);
@@ -253,89 +257,9 @@ export class ReplicaStore {
     });
   }
 
-  /** Reserves space on a volume for a new replica with up to the block's length. The replica has no files yet. */
-  allocate(block: Block, state: 'RBW' | 'TEMPORARY', storageType: StorageType, storageId?: string): UnfinalizedReplica {
-    const volume = this.chooseVolume(storageType, storageId, block.lengthBytes);
-    const replica = new UnfinalizedReplica(block.blockId, block.generationStamp, volume, state);
-    volume.plainBytes += replicaDiskUsage(0);
-    replica.reserve(block.lengthBytes);
-    this.open.add(replica);
-    return replica;
-  }
-
   /** Chooses a volume with enough space, preferring `storageId` if its type matches. Throws if there is none. */
   chooseVolume(storageType: StorageType, storageId: string | undefined, neededBytes: number): Volume {
     return chooseVolume(this.choice, this.volumes, storageType, storageId, neededBytes);
-  }
-
-  /** Records that a finalized replica and its files are now on another volume. Call it only within `serialized`. */
-  relocate(view: ReplicaView, volume: Volume): void {
-    this.forget(view);
-    this.adopt(volume, view.blockId, view.generationStamp, view.lengthBytes);
-  }
-
-  /** Records a new generation stamp for a finalized replica whose meta file already has the new name. */
-  restamp(view: ReplicaView, generationStamp: GenerationStamp): void {
-    this.finalized.set(view.blockId, generationStamp, view.lengthBytes, view.volume.index);
-    this.revokeFiles(view.blockId);
-  }
-
-  /**
-   * Adds a finalized replica that a scan found, if the block has none in memory. Call it only within `serialized`.
-   * @param file may be left out if it is plain and has one link
-   */
-  adopt(
-    volume: Volume,
-    blockId: BlockId,
-    generationStamp: GenerationStamp,
-    lengthBytes: number,
-    file?: DataFileInfo,
-  ): void {
-    if (file !== undefined) volume.savings.set(blockId, file);
-    volume.plainBytes += replicaDiskUsage(lengthBytes);
-    this.keepFinalized(blockId, generationStamp, lengthBytes, volume);
-  }
-
-  /** Records the real length of a finalized replica whose file has another length. Call it only within `serialized`. */
-  correctLength(view: ReplicaView, lengthBytes: number): void {
-    view.volume.plainBytes += replicaDiskUsage(lengthBytes) - replicaDiskUsage(view.lengthBytes);
-    this.finalized.set(view.blockId, view.generationStamp, lengthBytes, view.volume.index);
-    this.revokeFiles(view.blockId);
-  }
-
-  /** Registers an open replica: one that is no longer finalized, is no longer a copy, or is being recovered. */
-  keepOpen(replica: UnfinalizedReplica): void {
-    this.dropFinalized(replica.blockId);
-    this.open.add(replica);
-  }
-
-  /** Registers an open replica as finalized. Its files are already in place. */
-  settle(replica: UnfinalizedReplica): void {
-    this.open.drop(replica);
-    replica.leave();
-    this.keepFinalized(replica.blockId, replica.generationStamp, replica.onDiskBytes, replica.volume);
-  }
-
-  /** Removes an open replica or a copy from memory, and its files from disk. */
-  async discard(replica: UnfinalizedReplica): Promise<void> {
-    assert(replica.contentState !== 'FINALIZED', `${replica} is discarded, but was finalized`);
-    replica.leave();
-    const paths = await replica.paths();
-    this.open.drop(replica);
-    replica.volume.plainBytes -= replicaDiskUsage(replica.onDiskBytes);
-    await this.removeFiles(paths);
-  }
-
-  /** Removes a replica from memory. Its files stay. */
-  forget(view: ReplicaView): void {
-    const open = this.open.get(view.blockId);
-    if (open !== undefined) {
-      open.leave();
-      this.open.drop(open);
-    }
-    this.dropFinalized(view.blockId);
-    view.volume.plainBytes -= replicaDiskUsage(view.onDiskBytes);
-    view.volume.savings.delete(view.blockId);
   }
 
   /**
@@ -432,21 +356,7 @@ export class ReplicaStore {
     this.finalized.walk(shard, (replica) => {
       if (replica.volume === volume.index) lost.push(replica.blockId);
     });
-    for (const blockId of lost) this.dropFinalized(blockId);
-  }
-
-  private keepFinalized(blockId: BlockId, stamp: GenerationStamp, lengthBytes: number, volume: Volume): void {
-    assert(this.view(blockId) === null, `block ${blockId} gets a second replica on this datanode`);
-    this.finalized.set(blockId, stamp, lengthBytes, volume.index);
-    volume.catalog.countLive(subdirOf(blockId), 1);
-  }
-
-  private dropFinalized(blockId: BlockId): void {
-    const found = this.finalized.find(blockId);
-    if (found === null) return;
-    this.volumes[found.volume]!.catalog.countLive(subdirOf(blockId), -1);
-    this.finalized.delete(blockId);
-    this.revokeFiles(blockId);
+    for (const blockId of lost) dropFinalized(this, this.tables, blockId);
   }
 
   /** Removes the data first, because checksums without data do not count as a replica. */

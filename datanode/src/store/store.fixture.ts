@@ -191,7 +191,7 @@ export class TestReplicaWriter implements ReplicaWriteClient, ReplicaWriteListen
     if (isSynced) this.writer.sync(true);
     await this.stop();
     const finalization = { digest: this.writer.digest(), isSynced };
-    await store.serialized(this.replica.blockId, () => finalizeReplica(store, this.replica, finalization));
+    await store.serialized(this.replica.blockId, (locked) => finalizeReplica(locked, this.replica, finalization));
     await store.catalogs.flush(this.replica.volume);
   }
 }

@@ -242,12 +242,12 @@ test('a replica that is truncated during a read is not reported as damaged', asy
   const id = 9 as BlockId;
   const { store } = node!;
   let finish = (): void => undefined;
-  const truncation = store.serialized(id, async () => {
+  const truncation = store.serialized(id, async (locked) => {
     fs.truncateSync(replicaDataPathOnNode(node!, 9), 1000);
     await new Promise<void>((resolve) => {
       finish = resolve;
     });
-    store.restamp(store.view(id)!, 1002 as GenerationStamp);
+    locked.restamp(store.view(id)!, 1002 as GenerationStamp);
   });
   const { status } = await readTestBlock(client, node!.port, testBlock(9), 0, data.length).finally(() => finish());
   assert.equal(status, Status.ERROR);

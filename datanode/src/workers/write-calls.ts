@@ -151,12 +151,12 @@ class RemoteWrite implements ReplicaWriteClient {
     const { ending, digest } = completion;
     const { blockId, generationStamp, onDiskBytes: lengthBytes, volume } = replica;
     if (ending === 'rbw') return convertTemporaryToRbw(store, replica);
-    await store.serialized(blockId, async () => {
+    await store.serialized(blockId, async (locked) => {
       replica.leave();
       if (!store.has(replica) || replica.state === 'RUR') throw new Error(`the replica was taken over: ${replica}`);
-      if (ending === 'repair') await finalizeRepairReplica(store, replica, digest!);
-      else await finalizeReplica(store, replica, completion, unclosed);
-      if (completion.pinned) await pinReplica(store, replica);
+      if (ending === 'repair') await finalizeRepairReplica(locked, replica, digest!);
+      else await finalizeReplica(locked, replica, completion, unclosed);
+      if (completion.pinned) await pinReplica(locked, replica);
       if (completion.confirms)
         verified({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest!);
     });
@@ -167,9 +167,8 @@ class RemoteWrite implements ReplicaWriteClient {
     const { store } = this.service;
     if (replica.owner === this) replica.leave();
     if (replica.state !== 'TEMPORARY' || !store.has(replica)) return;
-    // This must not run together with another operation on the block: the next copy may have files with the same names.
-    await store.serialized(replica.blockId, async () => {
-      if (store.has(replica)) await store.discard(replica);
+    await store.serialized(replica.blockId, async (locked) => {
+      if (store.has(replica)) await locked.discard(replica);
     });
   }
 }

@@ -1,4 +1,5 @@
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { inspectDataFile } from './data-file.js';
 
 /**
@@ -10,18 +11,18 @@ export function replaceDataFile(store: ReplicaStore, view: ReplicaView, staged: 
   const { files } = store;
   const { volume, blockId, generationStamp } = view;
   const { data } = store.pathsAt(volume, blockId, generationStamp);
-  return store.serialized(blockId, async () => {
+  return store.serialized(blockId, async (locked) => {
     store.checkUnchanged(view);
     if (await files.isSticky(data)) await files.setSticky(staged);
     await files.rename(staged, data);
     store.revokeFiles(blockId);
-    await updateSpaceSavings(store, view);
+    await updateSpaceSavings(locked, view);
     await volume.syncFinalized(blockId);
   });
 }
 
-/** Updates the space savings for a finalized replica. Call only within `serialized`. */
-export async function updateSpaceSavings(store: ReplicaStore, view: ReplicaView): Promise<void> {
+/** Updates the space savings for a finalized replica. */
+export async function updateSpaceSavings({ store }: LockedBlock, view: ReplicaView): Promise<void> {
   const { volume, blockId, generationStamp, lengthBytes } = view;
   const file = await inspectDataFile(store.files, store.pathsAt(volume, blockId, generationStamp), lengthBytes);
   if (file !== null) volume.savings.set(blockId, file);

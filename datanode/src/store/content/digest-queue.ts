@@ -1,6 +1,7 @@
 import type { Block } from '../block.js';
 
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { recordDigest } from '../writing/finalize.js';
 
 /**
@@ -60,9 +61,9 @@ export class DigestQueue {
       { path, lengthBytes: view.lengthBytes },
       { signal: this.stopped.signal },
     );
-    await this.store.serialized(block.blockId, async () => {
+    await this.store.serialized(block.blockId, async (locked) => {
       const now = this.current(block);
-      if (now !== null) await recordDigest(this.store, now, digest);
+      if (now !== null) await recordDigest(locked, now, digest);
     });
   }
 

@@ -101,10 +101,11 @@ const MAX_READS = 5;
 /**
  * Reads the last, partial chunk of the first `endBytes` bytes. Data may be appended to the replica at the same time.
  * Returns null when the chunk is damaged. The checksum on disk may already be that of a longer chunk, which also
- * verifies the beginning of the chunk. Call this only while no other operation on the block runs, so that the replica
- * is not truncated. The checksum is read first, because a writer writes it last.
+ * verifies the beginning of the chunk. The checksum is read first, because a writer writes it last.
+ * @param serialized takes the lock of the block, so that the replica is not truncated meanwhile
  */
-export async function readLastChunk(
+export function readLastChunk(
+  serialized: <T>(action: () => Promise<T>) => Promise<T>,
   data: ReplicaContent,
   meta: BlockFile,
   format: ChecksumFormat,
@@ -113,19 +114,21 @@ export async function readLastChunk(
   const partial = endBytes % format.bytesPerChecksum;
   const start = endBytes - partial;
   const sumAt = META_HEADER_BYTES + (start / format.bytesPerChecksum) * checksumBytesPerChunk(format);
-  let before: Buffer | null = null;
-  for (let reads = 0; reads < MAX_READS; reads++) {
-    const sum = await readFileRange(meta, checksumBytesPerChunk(format), sumAt);
-    if (before?.equals(sum)) return null;
-    const chunk = await readFileRange(data, format.bytesPerChecksum, start);
-    if (
-      sum.length === checksumBytesPerChunk(format) &&
-      longestPrefixMatchingCrc(format, chunk, sum.readUInt32BE(0)) >= partial
-    ) {
-      const bytes = chunk.subarray(0, partial);
-      return { bytes, crc: continueCrc(format, bytes, 0) };
+  return serialized(async () => {
+    let before: Buffer | null = null;
+    for (let reads = 0; reads < MAX_READS; reads++) {
+      const sum = await readFileRange(meta, checksumBytesPerChunk(format), sumAt);
+      if (before?.equals(sum)) return null;
+      const chunk = await readFileRange(data, format.bytesPerChecksum, start);
+      if (
+        sum.length === checksumBytesPerChunk(format) &&
+        longestPrefixMatchingCrc(format, chunk, sum.readUInt32BE(0)) >= partial
+      ) {
+        const bytes = chunk.subarray(0, partial);
+        return { bytes, crc: continueCrc(format, bytes, 0) };
+      }
+      before = sum;
     }
-    before = sum;
-  }
-  return null;
+    return null;
+  });
 }

@@ -2,7 +2,8 @@ import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { isOutOfSpace } from '../disk/resource-exhaustion.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { halfMovedReplicaPaths, replicaPaths, UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
 import type { ReplicaNameFields } from './trash.js';
@@ -45,22 +46,23 @@ export async function invalidateReplica(
   toTrash = false,
 ): Promise<boolean> {
   if (store.view(blockId)?.generationStamp !== generationStamp) return false;
-  return store.withoutWriter(blockId, async () => {
+  return store.withoutWriter(blockId, async (locked) => {
     const view = store.view(blockId);
     if (view?.generationStamp !== generationStamp) return false;
-    await deleteReplica(store, view, toTrash);
+    await deleteReplica(locked, view, toTrash);
     return true;
   });
 }
 
-/** Deletes a replica, and reports the deletion. Call it only while no writer and no other operation on the block runs. */
-export async function deleteReplica(store: ReplicaStore, view: ReplicaView, toTrash: boolean): Promise<void> {
+/** Deletes a replica, and reports the deletion. */
+export async function deleteReplica(locked: LockedBlock, view: ReplicaView, toTrash: boolean): Promise<void> {
+  const { store } = locked;
   const { blockId, generationStamp, volume } = view;
   const replica = toStoredReplica(store.openReplica(blockId) ?? view);
-  store.forget(view);
+  locked.forget(view);
   try {
     await (toTrash || volume.keepsDeleted
-      ? moveToTrash(store, replica)
+      ? moveToTrash(locked, replica)
       : store.removeFiles(storedReplicaPaths(replica), store.backgroundFiles));
   } catch (error) {
     store.diskError(volume, error as Error);
@@ -73,10 +75,11 @@ export async function deleteReplica(store: ReplicaStore, view: ReplicaView, toTr
  * nothing unless the kept replica exists and is a different file. The store must not have `duplicate` in memory.
  */
 export async function trashDuplicateReplica(
-  store: ReplicaStore,
+  locked: LockedBlock,
   duplicate: StoredReplica,
   kept: StoredReplica,
 ): Promise<void> {
+  const { store } = locked;
   assert(duplicate.blockId === kept.blockId, `block ${duplicate.blockId} is no duplicate of ${kept.blockId}`);
   assert(
     duplicate.volume === kept.volume || duplicate.volume.storageId !== kept.volume.storageId,
@@ -86,7 +89,7 @@ export async function trashDuplicateReplica(
   try {
     const keptId = await store.files.fileId(storedReplicaPaths(kept).data);
     if (keptId === null || kept.volume.failure !== null || keptId === (await store.files.fileId(data))) return;
-    await moveToTrash(store, duplicate);
+    await moveToTrash(locked, duplicate);
   } catch (error) {
     store.events.fileSkipped(data, error as Error);
     store.diskError(duplicate.volume, error as Error);
@@ -94,7 +97,7 @@ export async function trashDuplicateReplica(
 }
 
 /** Moves the files of a replica that is not in memory to the trash. If the disk is too full even for that, removes them. */
-export async function moveToTrash(store: ReplicaStore, replica: StoredReplica): Promise<void> {
+export async function moveToTrash({ store }: LockedBlock, replica: StoredReplica): Promise<void> {
   const paths = storedReplicaPaths(replica);
   try {
     await replica.volume.trash.put(replica, paths, store.clock.monotonicMs());

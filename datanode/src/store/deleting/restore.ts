@@ -1,6 +1,7 @@
 import { inspectDataFile } from '../compress-dedup/data-file.js';
 import { isSingleFileError } from '../disk/disk-errors.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { loadRbwReplica } from '../startup-scan.js';
 import { moveToTrash, type StoredReplica, storedReplicaPaths, toStoredReplica } from './deletion.js';
 import type { TrashBatch } from './trash.js';
@@ -24,22 +25,23 @@ export async function restoreReplicasFromTrash(store: ReplicaStore): Promise<num
       return null;
     };
     for (const name of (await volume.trash.list(batch).catch(skip)) ?? []) {
-      if (await store.serialized(name.blockId, () => restore(store, batch, { ...name, volume })).catch(skip))
+      if (await store.serialized(name.blockId, (locked) => restore(locked, batch, { ...name, volume })).catch(skip))
         restored++;
     }
   }
   return restored;
 }
 
-async function restore(store: ReplicaStore, batch: TrashBatch, replica: StoredReplica): Promise<boolean> {
+async function restore(locked: LockedBlock, batch: TrashBatch, replica: StoredReplica): Promise<boolean> {
+  const { store } = locked;
   const { volume, blockId, generationStamp, isFinalized } = replica;
   const present = store.view(blockId);
   if (present !== null) {
     if (!isBetter(replica, await volume.trash.lengthOf(batch, replica), present)) return false;
     const replaced = toStoredReplica(store.openReplica(blockId) ?? present);
-    store.forget(present);
+    locked.forget(present);
     store.events.deleted(blockId, present.generationStamp, present.volume);
-    await moveToTrash(store, replaced);
+    await moveToTrash(locked, replaced);
   }
   const paths = storedReplicaPaths(replica);
   const takeOut = () => volume.trash.takeOut(batch, replica, paths);
@@ -49,8 +51,8 @@ async function restore(store: ReplicaStore, batch: TrashBatch, replica: StoredRe
   // The machine may have lost power since the replica was written.
   const unfinished = isFinalized ? null : await loadRbwReplica(store.files, volume, blockId, generationStamp, false);
   if (volume.failure !== null) return false;
-  if (unfinished === null) store.adopt(volume, blockId, generationStamp, file.lengthBytes, file);
-  else store.keepOpen(unfinished);
+  if (unfinished === null) locked.adopt(volume, generationStamp, file.lengthBytes, file);
+  else locked.keepOpen(unfinished);
   store.events.reportAgain(store.view(blockId)!);
   return true;
 }

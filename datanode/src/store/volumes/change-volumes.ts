@@ -1,6 +1,6 @@
 import type { BlockId } from '@rfs/base/ids';
-import { type FinalizedReplica, resolveDuplicateReplicas } from '../duplicates.js';
-import type { ReplicaStore } from '../replica-store.js';
+import { type FinalizedReplica, mergeFinalized, mergeUnfinished } from '../duplicates.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import { scanVolumeAtStartup, type VolumeScanListener } from '../startup-scan.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { NamespaceIdentity, StorageDirectories } from './storage-directories.js';
@@ -94,14 +94,14 @@ async function addVolume({ store, directories, namespace }: VolumeSet, location:
   }
   store.volumes = [...store.volumes, volume];
   let count = 0;
-  const merge = async (blockId: BlockId, resolve: () => Promise<void>): Promise<void> => {
+  const merge = async (blockId: BlockId, resolve: (locked: LockedBlock) => Promise<void>): Promise<void> => {
     if (++count % REPLICAS_PER_SLICE === 0) await new Promise<void>(store.files.endOfIteration);
-    await store.serialized(blockId, async () => {
-      if (volume.failure === null && !isInUse(store.openReplica(blockId))) await resolve();
+    await store.serialized(blockId, async (locked) => {
+      if (volume.failure === null && !isInUse(store.openReplica(blockId))) await resolve(locked);
     });
   };
-  for (const found of finalized) await merge(found.blockId, () => resolveDuplicateReplicas(store, [found], []));
-  for (const found of unfinished) await merge(found.blockId, () => resolveDuplicateReplicas(store, [], [found]));
+  for (const found of finalized) await merge(found.blockId, (locked) => mergeFinalized(locked, found));
+  for (const found of unfinished) await merge(found.blockId, (locked) => mergeUnfinished(locked, found));
   return volume;
 }
 

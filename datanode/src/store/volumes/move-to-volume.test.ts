@@ -59,7 +59,7 @@ test('a move between volumes discards a copy that differs from its source, and p
   const fixture = await new ReplicaStoreFixture(2).start();
   const { store } = fixture;
   await storeTestReplica(store, BLOCK, DATA);
-  await pinReplica(store, store.view(BLOCK.blockId)!);
+  await store.serialized(BLOCK.blockId, (locked) => pinReplica(locked, store.view(BLOCK.blockId)!));
   const { replace } = fixture.files;
   fixture.files.replace = (path, checksums) => {
     fs.writeFileSync(path.replace('.meta', ''), seededBytes(3000, 2));

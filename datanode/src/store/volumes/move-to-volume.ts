@@ -4,7 +4,8 @@ import { updateSpaceSavings } from '../compress-dedup/replace-data.js';
 import type { JobThrottle } from '../jobs/job-throttle.js';
 import { CorruptReplica } from '../jobs/verify.js';
 import { readableReplicaView } from '../replica-location.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { reportFinalizedReplica } from '../writing/finalize.js';
 import { syncFile } from '../writing/fsync.js';
 import { moveTemporaryFiles, requireHealthyVolume } from '../writing/move-replica-files.js';
@@ -45,7 +46,9 @@ export async function moveToVolume(store: ReplicaStore, block: Block, move: Repl
     const digest = await copy(store, view, volume, staged, move);
     await copyChecksums(store, view, volume, staged);
     await verify(store, staged, view, digest);
-    await store.serialized(view.blockId, () => completeVolumeMove(store, view, volume, staged, { ...move, digest }));
+    await store.serialized(view.blockId, (locked) =>
+      completeVolumeMove(locked, view, volume, staged, { ...move, digest }),
+    );
   } catch (error) {
     await Promise.all([store.files.remove(staged.data), store.files.remove(staged.meta)]);
     throw error;
@@ -132,15 +135,16 @@ interface MoveReport {
 
 /**
  * Completes the move of a replica whose data is at `staged.data` on `volume`, synced and verified. Throws
- * ReplicaNotFoundException when the replica no longer matches `before`. Call it only within `serialized`.
+ * ReplicaNotFoundException when the replica no longer matches `before`.
  */
 export async function completeVolumeMove(
-  store: ReplicaStore,
+  locked: LockedBlock,
   before: ReplicaView,
   volume: Volume,
   staged: Files,
   { digest, deleteHint }: MoveReport,
 ): Promise<void> {
+  const { store } = locked;
   const { blockId, generationStamp } = before;
   store.checkUnchanged(before);
   const from = store.pathsAt(before.volume, blockId, generationStamp);
@@ -153,9 +157,10 @@ export async function completeVolumeMove(
   await volume.syncFinalized(blockId);
   requireHealthyVolume(before.volume);
   requireHealthyVolume(volume);
-  store.relocate(before, volume);
-  await reportFinalizedReplica(store, { ...before, volume }, digest, deleteHint);
-  await updateSpaceSavings(store, { ...before, volume });
+  locked.forget(before);
+  locked.adopt(volume, generationStamp, before.lengthBytes);
+  await reportFinalizedReplica(locked, { ...before, volume }, digest, deleteHint);
+  await updateSpaceSavings(locked, { ...before, volume });
   await store.removeFiles(from);
 }
 

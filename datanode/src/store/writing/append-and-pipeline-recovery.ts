@@ -7,7 +7,8 @@ import { type AppendChecksumState, truncateReplica } from '../content/last-chunk
 import { subdirOf } from '../disk/layout.js';
 import { ChecksumType } from '../disk/meta-header.js';
 import { closeReplicaFiles } from '../replica-files.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
 import { syncReplica } from './fsync.js';
@@ -32,7 +33,7 @@ export function openReplicaForAppend(
   expectedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return store.serialized(block.blockId, async () => {
+  return store.serialized(block.blockId, async (locked) => {
     if (newStamp < block.generationStamp) {
       throw refusalError(
         'IOException',
@@ -44,7 +45,7 @@ export function openReplicaForAppend(
       throw refusalError('ReplicaNotFoundException', `Cannot append to an unfinalized replica ${formatBlock(block)}`);
     }
     checkLength(view, expectedBytes);
-    return reopen(store, view, newStamp, block.lengthBytes, user);
+    return reopen(locked, view, newStamp, block.lengthBytes, user);
   });
 }
 
@@ -56,11 +57,11 @@ export function recoverAppend(
   expectedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return takeOver(store, block, newStamp, async () => {
+  return takeOver(store, block, newStamp, async (locked) => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
-    if (open === undefined) return reopen(store, view, newStamp, block.lengthBytes, user);
-    const opened = await resume(store, open, newStamp, open.onDiskBytes, block.lengthBytes, user);
+    if (open === undefined) return reopen(locked, view, newStamp, block.lengthBytes, user);
+    const opened = await resume(locked, open, newStamp, open.onDiskBytes, block.lengthBytes, user);
     store.events.receiving(open);
     return opened;
   });
@@ -78,7 +79,7 @@ export function recoverRbw(
   maxBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return takeOver(store, block, newStamp, async () => {
+  return takeOver(store, block, newStamp, async (locked) => {
     const view = requireReplica(store, block);
     const replica = store.openReplica(block.blockId);
     if (replica === undefined || (replica.state !== 'RBW' && replica.state !== 'RWR')) {
@@ -95,7 +96,7 @@ export function recoverRbw(
     if (replica.onDiskBytes < replica.ackedBytes) {
       throw refusalError('ReplicaNotFoundException', `Found fewer bytesOnDisk than bytesAcked for replica ${replica}`);
     }
-    const opened = await resume(store, replica, newStamp, replica.ackedBytes, block.lengthBytes, user);
+    const opened = await resume(locked, replica, newStamp, replica.ackedBytes, block.lengthBytes, user);
     // A delayed report with the old stamp may arrive after the pipeline's update, and mark the replica as outdated.
     store.events.receiving(replica);
     return opened;
@@ -109,21 +110,21 @@ export function recoverClose(
   newStamp: GenerationStamp,
   expectedBytes: number,
 ): Promise<ReplicaView> {
-  return takeOver(store, block, newStamp, async () => {
+  return takeOver(store, block, newStamp, async (locked) => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
     if (open !== undefined) {
-      await truncateForPipeline(store, open, expectedBytes);
-      await bumpGenerationStamp(store, open, newStamp);
-      await finalizeRecovered(store, open);
+      await truncateForPipeline(locked, open, expectedBytes);
+      await bumpGenerationStamp(locked, open, newStamp);
+      await finalizeRecovered(locked, open);
     } else {
       const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, view.generationStamp);
       const paths = store.pathsAt(view.volume, view.blockId, view.generationStamp);
       await syncReplica(store.files, paths);
       await store.files.rename(paths.meta, store.pathsAt(view.volume, view.blockId, newStamp).meta);
-      store.restamp(view, newStamp);
+      locked.restamp(view, newStamp);
       await view.volume.syncFinalized(view.blockId);
-      await reportFinalizedReplica(store, { ...view, generationStamp: newStamp }, digest, '');
+      await reportFinalizedReplica(locked, { ...view, generationStamp: newStamp }, digest, '');
     }
     return requireReplica(store, block);
   });
@@ -137,7 +138,7 @@ async function takeOver<T>(
   store: ReplicaStore,
   block: Block,
   newStamp: GenerationStamp,
-  recover: () => Promise<T>,
+  recover: (locked: LockedBlock) => Promise<T>,
 ): Promise<T> {
   const view = store.viewInPool(block);
   if (view !== null && view.generationStamp > newStamp) checkStampRange(block, view, newStamp);
@@ -146,7 +147,7 @@ async function takeOver<T>(
 
 /** Gives an open replica a newer generation stamp, in memory and in the name of its meta file. */
 export async function bumpGenerationStamp(
-  store: ReplicaStore,
+  { store }: LockedBlock,
   replica: UnfinalizedReplica,
   newStamp: GenerationStamp,
 ): Promise<void> {
@@ -161,11 +162,12 @@ export async function bumpGenerationStamp(
  * checksums. If that length cannot be determined, it has `lengthBytes`, and the next recovery truncates the files.
  */
 export async function truncateUnfinalizedReplica(
-  store: ReplicaStore,
+  locked: LockedBlock,
   replica: UnfinalizedReplica,
   lengthBytes: number,
 ): Promise<AppendChecksumState> {
-  if (replica.isHalfMoved) await completeMoveToRbw(store, replica);
+  const { store } = locked;
+  if (replica.isHalfMoved) await completeMoveToRbw(locked, replica);
   const paths = await replica.paths();
   await breakHardLinks(store.files, replica, paths);
   try {
@@ -190,24 +192,25 @@ export async function truncateUnfinalizedReplica(
  * unchanged if they do. If the move itself fails, the replica may stay open for a recovery.
  */
 async function reopen(
-  store: ReplicaStore,
+  locked: LockedBlock,
   view: ReplicaView,
   newStamp: GenerationStamp,
   estimatedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
+  const { store } = locked;
   const { files } = store;
   const replica = new UnfinalizedReplica(view.blockId, view.generationStamp, view.volume, 'RBW');
   replica.setLength(view.lengthBytes);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
-  if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareDataFile(store, replica, from.data);
+  if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareDataFile(locked, replica, from.data);
   await breakHardLinks(files, replica, from);
   const tail = await truncateReplica(files, from, view.lengthBytes);
   // A recovery of the append needs the length that the namenode has recorded.
   await syncReplica(files, from);
   const writable = await openWritableFiles(files, from, 'update', tail);
   try {
-    await moveToRbw(store, replica, newStamp);
+    await moveToRbw(locked, replica, newStamp);
   } catch (error) {
     await closeReplicaFiles(writable);
     store.diskError(view.volume, error as Error);
@@ -223,11 +226,11 @@ async function reopen(
  * kept only the bytes that match their checksums.
  */
 async function truncateForPipeline(
-  store: ReplicaStore,
+  locked: LockedBlock,
   replica: UnfinalizedReplica,
   lengthBytes: number,
 ): Promise<AppendChecksumState> {
-  const tail = await truncateUnfinalizedReplica(store, replica, lengthBytes);
+  const tail = await truncateUnfinalizedReplica(locked, replica, lengthBytes);
   if (replica.state !== 'RWR') return tail;
   if (!replica.hasAllAcked && tail.format.type === ChecksumType.NULL)
     throw refusalError(
@@ -239,17 +242,18 @@ async function truncateForPipeline(
 }
 
 async function resume(
-  store: ReplicaStore,
+  locked: LockedBlock,
   replica: UnfinalizedReplica,
   newStamp: GenerationStamp,
   lengthBytes: number,
   estimatedBytes: number,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  const tail = await truncateForPipeline(store, replica, lengthBytes);
+  const { store } = locked;
+  const tail = await truncateForPipeline(locked, replica, lengthBytes);
   const writable = await openWritableFiles(store.files, await replica.paths(), 'update', tail);
   try {
-    await bumpGenerationStamp(store, replica, newStamp);
+    await bumpGenerationStamp(locked, replica, newStamp);
     await replica.volume.syncRbw();
   } catch (error) {
     await closeReplicaFiles(writable);

@@ -5,7 +5,8 @@ import { copyFile, withOpenFile } from '../compress-dedup/data-file.js';
 import { readChecksumFormat, truncateReplica } from '../content/last-chunk.js';
 import { isOutOfSpace } from '../disk/resource-exhaustion.js';
 import { replicaDiskUsage } from '../disk/space.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { type ReplicaState, UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, truncateUnfinalizedReplica } from './append-and-pipeline-recovery.js';
@@ -29,7 +30,7 @@ export function initReplicaRecovery(
   block: Block,
   recoveryId: number,
 ): Promise<ReplicaRecoveryInfo | null> {
-  const reserving = store.withoutWriter(block.blockId, async () => {
+  const reserving = store.withoutWriter(block.blockId, async (locked) => {
     const view = store.viewInPool(block);
     if (view === null) return null;
     const text = `block=${formatBlock(block)}, replica=${formatBlock({ ...block, generationStamp: view.generationStamp })}`;
@@ -52,7 +53,7 @@ export function initReplicaRecovery(
       throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
     }
     open.beginRecovery(view.state, recoveryId);
-    store.keepOpen(open);
+    locked.keepOpen(open);
     return {
       blockId: open.blockId,
       generationStamp: open.generationStamp,
@@ -87,7 +88,7 @@ export function updateReplicaUnderRecovery(
   newBlockId: BlockId,
   newBytes: number,
 ): Promise<Volume> {
-  const updating = store.serialized(oldBlock.blockId, async () => {
+  const updating = store.serialized(oldBlock.blockId, async (locked) => {
     const view = store.viewInPool(oldBlock);
     const replica = store.openReplica(oldBlock.blockId);
     if (view === null) throw refusalError('ReplicaNotFoundException', `Replica not found for ${formatBlock(oldBlock)}`);
@@ -109,26 +110,26 @@ export function updateReplicaUnderRecovery(
     }
     const isShortened = newBytes < replica.onDiskBytes;
     if (newBlockId > 0 && newBlockId !== oldBlock.blockId) {
-      const copy = () => installPrefix(store, replica, newBlockId, recoveryId, newBytes);
+      const copy = (target: LockedBlock) => installPrefix(target, replica, recoveryId, newBytes);
       if (isShortened) await store.serialized(newBlockId, copy);
-      await finalizeRecovered(store, replica);
+      await finalizeRecovered(locked, replica);
     } else if (isShortened && replica.recoveredFrom === 'FINALIZED') {
-      await shortenFinalized(store, replica, recoveryId, newBytes);
-    } else await recoverInPlace(store, replica, recoveryId, newBytes);
+      await shortenFinalized(locked, replica, recoveryId, newBytes);
+    } else await recoverInPlace(locked, replica, recoveryId, newBytes);
     return replica.volume;
   });
   return store.unlessStalled(oldBlock.blockId, updating);
 }
 
 async function recoverInPlace(
-  store: ReplicaStore,
+  locked: LockedBlock,
   replica: UnfinalizedReplica,
   stamp: GenerationStamp,
   lengthBytes: number,
 ): Promise<void> {
-  await bumpGenerationStamp(store, replica, stamp);
-  if (replica.recoveredFrom !== 'FINALIZED') await truncateUnfinalizedReplica(store, replica, lengthBytes);
-  await finalizeRecovered(store, replica);
+  await bumpGenerationStamp(locked, replica, stamp);
+  if (replica.recoveredFrom !== 'FINALIZED') await truncateUnfinalizedReplica(locked, replica, lengthBytes);
+  await finalizeRecovered(locked, replica);
 }
 
 /**
@@ -136,20 +137,21 @@ async function recoverInPlace(
  * of a plain file may still be queued in readers' sockets, where an in-place truncation would partly zero them.
  */
 async function shortenFinalized(
-  store: ReplicaStore,
+  locked: LockedBlock,
   replica: UnfinalizedReplica,
   stamp: GenerationStamp,
   lengthBytes: number,
 ): Promise<void> {
+  const { store } = locked;
   const { blockId, volume } = replica;
   try {
-    await installPrefix(store, replica, blockId, stamp, lengthBytes);
+    await installPrefix(locked, replica, stamp, lengthBytes);
   } catch (error) {
     // On a full disk, truncate a plain file in place. A concurrent reader may then get a checksum error, as in HDFS.
     if (!isOutOfSpace(error) || !store.has(replica) || volume.savings.isCompressedOrShared(blockId)) throw error;
     // The startup scan completes an interrupted truncation only in `rbw`.
-    await moveToRbw(store, replica, stamp);
-    await recoverInPlace(store, replica, stamp, lengthBytes);
+    await moveToRbw(locked, replica, stamp);
+    await recoverInPlace(locked, replica, stamp, lengthBytes);
   }
 }
 
@@ -168,14 +170,14 @@ function finalizedForRecovery(store: ReplicaStore, blockId: BlockId): Unfinalize
   return replica;
 }
 
-/** Stores the first `lengthBytes` of `source` as a finalized replica of `blockId`, in place of an older one. */
+/** Stores the first `lengthBytes` of `source` as a finalized replica of the locked block, in place of an older one. */
 async function installPrefix(
-  store: ReplicaStore,
+  locked: LockedBlock,
   source: UnfinalizedReplica,
-  blockId: BlockId,
   stamp: GenerationStamp,
   lengthBytes: number,
 ): Promise<void> {
+  const { store, blockId } = locked;
   const copy = new UnfinalizedReplica(blockId, stamp, source.volume, 'TEMPORARY');
   // The names differ from those of a copy from another datanode, which may be received at the same time.
   const data = `${source.volume.directories.tmp}/truncated_${blockId}`;
@@ -186,7 +188,7 @@ async function installPrefix(
     const keptBytes = await chunkEnd(store, source, lengthBytes);
     await store.runJob('copyContent', { from: from.data, lengthBytes: source.onDiskBytes, to: data, keptBytes });
     await truncateReplica(store.files, staged, lengthBytes);
-    await installReplicaCopy(store, copy, 'FINALIZED', staged);
+    await installReplicaCopy(locked, copy, 'FINALIZED', staged);
   } catch (error) {
     await store.removeFiles(staged);
     throw error;
@@ -194,5 +196,5 @@ async function installPrefix(
     // The copy stays installed if only the sync of its directory has failed.
     if (store.view(blockId)?.generationStamp === stamp) copy.volume.plainBytes += replicaDiskUsage(lengthBytes);
   }
-  await reportFinalizedReplica(store, store.view(blockId)!, null, '');
+  await reportFinalizedReplica(locked, store.view(blockId)!, null, '');
 }

@@ -1,7 +1,7 @@
 import type { GenerationStamp } from '@rfs/base/ids';
 import type { Block } from '../block.js';
 import type { ChecksumFormat } from '../disk/meta-header.js';
-import type { ReplicaStore } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { StorageType } from '../volumes/volume.js';
 import { installReplicaCopy } from './move-replica-files.js';
@@ -36,7 +36,7 @@ export function createRbw(
   target: NewReplicaOptions,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  const create = async () => {
+  const create = async (locked: LockedBlock) => {
     const existing = store.view(block.blockId);
     if (existing !== null) {
       const open = store.openReplica(block.blockId);
@@ -45,10 +45,10 @@ export function createRbw(
       const isAbandoned =
         open !== undefined && open.state !== 'RUR' && open.generationStamp <= newStamp && open.ackedBytes === 0;
       if (newStamp === 0 || !isAbandoned) throw replicaAlreadyExistsError(block, existing.state);
-      await store.discard(open);
+      await locked.discard(open);
     }
     const stamped = newStamp === 0 ? block : { ...block, generationStamp: newStamp };
-    const opened = await createReplicaWithFiles(store, stamped, 'RBW', target, user);
+    const opened = await createReplicaWithFiles(locked, stamped, 'RBW', target, user);
     store.events.receiving(opened.replica);
     return opened;
   };
@@ -69,11 +69,11 @@ export function createTemporary(
   checkReplaceable(store, block);
   return store.withoutWriter(
     block.blockId,
-    async () => {
+    async (locked) => {
       checkReplaceable(store, block);
       const earlier = store.copyOf(block.blockId);
-      if (earlier !== undefined) await store.discard(earlier);
-      return createReplicaWithFiles(store, block, 'TEMPORARY', target, user);
+      if (earlier !== undefined) await locked.discard(earlier);
+      return createReplicaWithFiles(locked, block, 'TEMPORARY', target, user);
     },
     true,
   );
@@ -85,21 +85,23 @@ export function createTemporary(
  * must know that it has a replica to delete.
  */
 export function convertTemporaryToRbw(store: ReplicaStore, replica: UnfinalizedReplica): Promise<void> {
-  return store.serialized(replica.blockId, async () => {
-    await installReplicaCopy(store, replica, 'RBW');
+  return store.serialized(replica.blockId, async (locked) => {
+    await installReplicaCopy(locked, replica, 'RBW');
     store.events.receiving(replica);
   });
 }
 
-/** Creates a replica and its files. Call it only while no other operation on the block runs. */
+/** Creates a replica and its files. */
 export async function createReplicaWithFiles(
-  store: ReplicaStore,
+  locked: LockedBlock,
   block: Block,
   state: 'RBW' | 'TEMPORARY',
   target: NewReplicaOptions,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  const replica = store.allocate(block, state, target.storageType, target.storageId);
+  const { store } = locked;
+  const volume = store.chooseVolume(target.storageType, target.storageId, block.lengthBytes);
+  const replica = locked.allocate(volume, block.generationStamp, state, block.lengthBytes);
   try {
     const files = await openWritableFiles(store.files, await replica.paths(), 'create', {
       format: target.format,
@@ -108,7 +110,7 @@ export async function createReplicaWithFiles(
     return assignReplicaWriter(replica, files, user, block.lengthBytes);
   } catch (error) {
     store.diskError(replica.volume, error as Error);
-    await store.discard(replica);
+    await locked.discard(replica);
     throw error;
   }
 }

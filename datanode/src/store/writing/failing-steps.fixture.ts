@@ -172,8 +172,8 @@ export const REPLICA_CHANGE_SCENARIOS: Readonly<Record<string, Change>> = {
       await createRepairReplica(store, makeTestBlock(TEST_BLOCK_ID), TEST_CHECKSUM_FORMAT, writer);
       await write(writer, 0, 1300);
       await writer.stop();
-      await store.serialized(TEST_BLOCK_ID, () =>
-        finalizeRepairReplica(store, writer.replica, writer.writer.digest()!),
+      await store.serialized(TEST_BLOCK_ID, (locked) =>
+        finalizeRepairReplica(locked, writer.replica, writer.writer.digest()!),
       );
     },
   },

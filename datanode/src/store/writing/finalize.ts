@@ -1,7 +1,8 @@
 import type { Block } from '../block.js';
 import type { BlockFile } from '../disk/file-system.js';
 import { subdirOf } from '../disk/layout.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { syncReplica } from './fsync.js';
 import { installReplicaCopy, moveToFinalized } from './move-replica-files.js';
@@ -17,33 +18,34 @@ export interface FinalizeOptions {
 }
 
 /**
- * Finalizes a replica that has no writer any more. A copy is always synced. Call it only while no other operation on the
- * block runs.
+ * Finalizes a replica that has no writer any more. A copy is always synced.
  * @param unclosed open files of a replica in `rbw`. They are removed from this list, and closed in the disk call that moves them
  */
 export async function finalizeReplica(
-  store: ReplicaStore,
+  locked: LockedBlock,
   replica: UnfinalizedReplica,
   { digest, isSynced, deleteHint = '' }: FinalizeOptions,
   unclosed: BlockFile[] = [],
 ): Promise<void> {
+  const { store } = locked;
   const { volume, blockId, generationStamp } = replica;
   if (replica.state === 'TEMPORARY') {
-    await installReplicaCopy(store, replica, 'FINALIZED');
-    return reportFinalizedReplica(store, store.view(blockId)!, digest, deleteHint);
+    await installReplicaCopy(locked, replica, 'FINALIZED');
+    return reportFinalizedReplica(locked, store.view(blockId)!, digest, deleteHint);
   }
-  if (replica.directory !== null) await moveToFinalized(store, replica, unclosed);
-  store.settle(replica);
+  if (replica.directory !== null) await moveToFinalized(locked, replica, unclosed);
+  locked.keepFinalized(replica);
   if (isSynced) await volume.syncFinalized(blockId);
   const { lengthBytes } = store.view(blockId)!;
   if (digest !== null) store.catalogs.appendLater(volume, { blockId, generationStamp, lengthBytes, digest });
   store.events.received({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest, deleteHint);
 }
 
-/** Syncs and finalizes a replica at the end of a recovery. Call it only while no other operation on the block runs. */
-export async function finalizeRecovered(store: ReplicaStore, replica: UnfinalizedReplica): Promise<void> {
+/** Syncs and finalizes a replica at the end of a recovery. */
+export async function finalizeRecovered(locked: LockedBlock, replica: UnfinalizedReplica): Promise<void> {
+  const { store } = locked;
   await syncReplica(store.files, await replica.paths());
-  await finalizeReplica(store, replica, { digest: null, isSynced: true });
+  await finalizeReplica(locked, replica, { digest: null, isSynced: true });
 }
 
 /**
@@ -51,18 +53,15 @@ export async function finalizeRecovered(store: ReplicaStore, replica: Unfinalize
  * @param block a block that the namenode has committed
  */
 export function finalizeIfComplete(store: ReplicaStore, block: Block): Promise<void> {
-  return store.serialized(block.blockId, async () => {
+  return store.serialized(block.blockId, async (locked) => {
     const replica = store.openReplica(block.blockId);
     const isWhole = replica?.generationStamp === block.generationStamp && replica.onDiskBytes === block.lengthBytes;
-    if (isWhole && replica.state === 'RWR') await finalizeRecovered(store, replica);
+    if (isWhole && replica.state === 'RWR') await finalizeRecovered(locked, replica);
   });
 }
 
-/**
- * Stores the digest of a replica that was finalized without one, and reports it to the namenodes. Call it only while no
- * other operation on the block runs.
- */
-export async function recordDigest(store: ReplicaStore, view: ReplicaView, digest: Uint8Array): Promise<void> {
+/** Stores the digest of a replica that was finalized without one, and reports it to the namenodes. */
+export async function recordDigest({ store }: LockedBlock, view: ReplicaView, digest: Uint8Array): Promise<void> {
   const { blockId, generationStamp, lengthBytes, volume } = view;
   await catalogue(store, view, digest);
   store.events.digestComputed({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest);
@@ -70,7 +69,7 @@ export async function recordDigest(store: ReplicaStore, view: ReplicaView, diges
 
 /** Stores the digest of a finalized replica, and reports both to the namenodes. */
 export async function reportFinalizedReplica(
-  store: ReplicaStore,
+  { store }: LockedBlock,
   view: ReplicaView,
   digest: Uint8Array | null,
   deleteHint: string,

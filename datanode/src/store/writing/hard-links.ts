@@ -3,7 +3,7 @@ import { catchFileNotFound } from '@rfs/base/disk';
 import { copyFile } from '../compress-dedup/data-file.js';
 import type { FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import type { ReplicaStore } from '../replica-store.js';
+import type { LockedBlock } from '../replica-store.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { syncFile } from './fsync.js';
 
@@ -27,7 +27,7 @@ export async function breakHardLinks(
  * that still have the old file open do not see the changes.
  */
 export async function unshareDataFile(
-  { files, runJob }: ReplicaStore,
+  { store: { files, runJob } }: LockedBlock,
   replica: UnfinalizedReplica,
   path: string,
 ): Promise<void> {

@@ -3,7 +3,7 @@ import { refusalError } from '@rfs/protocol/exceptions';
 import { closeOperationsFor, RollbackFailed, runFileOperations } from '../disk/file-operations.js';
 import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import type { ReplicaStore } from '../replica-store.js';
+import type { LockedBlock } from '../replica-store.js';
 import { replicaPaths, type UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
 import { syncReplica } from './fsync.js';
@@ -42,7 +42,7 @@ export async function moveTemporaryFiles(files: FileSystem, from: ReplicaPaths, 
  * @param unclosed open files of the replica. They are removed from this list when they are closed
  */
 export async function moveToFinalized(
-  store: ReplicaStore,
+  { store }: LockedBlock,
   replica: UnfinalizedReplica,
   unclosed: BlockFile[],
 ): Promise<void> {
@@ -62,17 +62,18 @@ export async function moveToFinalized(
  * @param replica has the present generation stamp
  */
 export async function moveToRbw(
-  store: ReplicaStore,
+  locked: LockedBlock,
   replica: UnfinalizedReplica,
   newStamp: GenerationStamp,
 ): Promise<void> {
+  const { store } = locked;
   const { volume, blockId, generationStamp } = replica;
   const from = store.pathsAt(volume, blockId, generationStamp);
   const to = replicaPaths(volume.directories.rbw, blockId, newStamp);
   const register = (isHalfMoved: boolean): void => {
     replica.isHalfMoved = isHalfMoved;
     replica.recoveredFrom = 'RBW';
-    store.keepOpen(replica);
+    locked.keepOpen(replica);
   };
   try {
     await runFileOperations(store.files, [
@@ -89,7 +90,7 @@ export async function moveToRbw(
 }
 
 /** Moves the meta file of a half-moved replica to `rbw`, so that the replica can be modified. */
-export async function completeMoveToRbw({ files }: ReplicaStore, replica: UnfinalizedReplica): Promise<void> {
+export async function completeMoveToRbw({ store: { files } }: LockedBlock, replica: UnfinalizedReplica): Promise<void> {
   const { volume, blockId, generationStamp } = replica;
   await files.rename((await replica.paths()).meta, replicaPaths(volume.directories.rbw, blockId, generationStamp).meta);
   replica.isHalfMoved = false;
@@ -103,17 +104,17 @@ async function syncMove({ volume, blockId }: UnfinalizedReplica): Promise<void> 
 /**
  * Makes a complete copy durable at its final location, and then removes the existing replica of the block, which must
  * be older. The namenode may delete the source of the copy as soon as the copy is reported. If a crash happens before
- * the copy's data is renamed, the old replica is unchanged, but there are also checksums that do not match it. Call it
- * only while no other operation on the block runs.
+ * the copy's data is renamed, the old replica is unchanged, but there are also checksums that do not match it.
  * @param state the new state of the copy
  * @param staged the files of the copy, if they do not have the usual names
  */
 export async function installReplicaCopy(
-  store: ReplicaStore,
+  locked: LockedBlock,
   copy: UnfinalizedReplica,
   state: 'FINALIZED' | 'RBW',
   staged?: ReplicaPaths,
 ): Promise<void> {
+  const { store } = locked;
   const { files } = store;
   const { blockId, generationStamp, volume } = copy;
   const old = store.view(blockId);
@@ -129,11 +130,11 @@ export async function installReplicaCopy(
   requireHealthyVolume(volume);
   const move = () => moveTemporaryFiles(files, from, to);
   await (state === 'RBW' ? move() : volume.intoFinalized(blockId, move));
-  if (old !== null) store.forget(old);
-  if (state === 'FINALIZED') store.settle(copy);
+  if (old !== null) locked.forget(old);
+  if (state === 'FINALIZED') locked.keepFinalized(copy);
   else {
     copy.convertToRbw();
-    store.keepOpen(copy);
+    locked.keepOpen(copy);
   }
   await (state === 'RBW' ? volume.syncRbw() : volume.syncFinalized(blockId));
   if (old === null || oldPaths === null) return;

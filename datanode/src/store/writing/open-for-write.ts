@@ -4,7 +4,8 @@ import type { AppendChecksumState } from '../content/last-chunk.js';
 import { openFilePair } from '../disk/file-operations.js';
 import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import type { ActiveReplicaWriter, UnfinalizedReplica } from '../unfinalized-replica.js';
 
 /** The future writer of a replica. It is stopped when another operation needs the replica. */

@@ -45,7 +45,7 @@ async function repair({ store }: ReplicaStoreFixture): Promise<void> {
   writer.append(DATA, SUMS);
   await user.stop();
   if (replica.onDiskBytes < DATA.length) throw new Error('the copy is not complete');
-  await store.serialized(BLOCK.blockId, () => finalizeRepairReplica(store, replica, writer.digest()!));
+  await store.serialized(BLOCK.blockId, (locked) => finalizeRepairReplica(locked, replica, writer.digest()!));
 }
 
 test('after a power loss at any step of a repair, each file is the old one or the new one', async () => {

@@ -1,7 +1,8 @@
 import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
 import type { ChecksumFormat } from '../disk/meta-header.js';
-import type { ReplicaStore, ReplicaView } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { createReplicaWithFiles } from './create-replica.js';
 import { reportFinalizedReplica } from './finalize.js';
@@ -19,23 +20,23 @@ export function createRepairReplica(
   format: ChecksumFormat,
   user: ReplicaWriteClient,
 ): Promise<WritableReplica> {
-  return store.serialized(block.blockId, async () => {
+  return store.serialized(block.blockId, async (locked) => {
     const { storageType, storageId } = damagedReplica(store, block).volume;
     if (store.copyOf(block.blockId) !== undefined) throw replicaAlreadyExistsError(block, 'TEMPORARY');
-    return createReplicaWithFiles(store, block, 'TEMPORARY', { storageType, storageId, format }, user);
+    return createReplicaWithFiles(locked, block, 'TEMPORARY', { storageType, storageId, format }, user);
   });
 }
 
 /**
  * Renames the files of a complete copy over those of the damaged replica. A crash between the two renames leaves the
- * right data with the old checksums, so every chunk that was readable stays readable. Call it only while no other
- * operation on the block runs.
+ * right data with the old checksums, so every chunk that was readable stays readable.
  */
 export async function finalizeRepairReplica(
-  store: ReplicaStore,
+  locked: LockedBlock,
   copy: UnfinalizedReplica,
   digest: Uint8Array,
 ): Promise<void> {
+  const { store } = locked;
   const { files } = store;
   const { blockId, generationStamp, volume } = copy;
   const block = { poolId: store.poolId, blockId, generationStamp, lengthBytes: copy.onDiskBytes };
@@ -52,11 +53,11 @@ export async function finalizeRepairReplica(
   try {
     await files.rename(from.meta, to.meta);
   } finally {
-    store.forget(old);
-    store.settle(copy);
+    locked.forget(old);
+    locked.keepFinalized(copy);
   }
   await volume.syncFinalized(blockId);
-  await reportFinalizedReplica(store, store.requireExact(block), digest, '');
+  await reportFinalizedReplica(locked, store.requireExact(block), digest, '');
 }
 
 function damagedReplica(store: ReplicaStore, block: Block): ReplicaView {

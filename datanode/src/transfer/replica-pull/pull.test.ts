@@ -62,7 +62,7 @@ for (const [name, security] of Object.entries({
   test(`repairing a flipped byte transfers one chunk, and a second hard link keeps the old file: ${name}`, async (t) => {
     const { target, pull } = await start(t, 2, security);
     await storeTestReplica(target.store, BLOCK, DATA);
-    await pinReplica(target.store, target.store.requireExact(BLOCK));
+    await target.store.serialized(BLOCK.blockId, (locked) => pinReplica(locked, target.store.requireExact(BLOCK)));
     const { data } = pathsAt(target);
     flip(data, 2_000_000);
     fs.linkSync(data, `${target.root}/link`);
@@ -158,7 +158,7 @@ test('a replica is pulled from all healthy source datanodes', async (t) => {
 test('ranges of sources that differ are not kept, and a replica with another digest is not replaced', async (t) => {
   const { target, sources, pull } = await start(t, 3);
   const other = seededBytes(DATA.length, 2);
-  sources[1]!.store.forget(sources[1]!.store.requireExact(BLOCK));
+  await sources[1]!.store.serialized(BLOCK.blockId, async (locked) => locked.forget(locked.store.requireExact(BLOCK)));
   await storeTestReplica(sources[1]!.store, BLOCK, other);
   assert.deepEqual([await pull(), target.store.view(BLOCK.blockId)], [['failed', DATA.length], null]);
   await storeTestReplica(target.store, BLOCK, other);

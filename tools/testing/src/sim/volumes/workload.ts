@@ -95,8 +95,8 @@ export class VolumeSimWorkload {
     );
     await pipeline.stop();
     if (this.random.below(5) > 0)
-      await store.serialized(blockId, () =>
-        finalizeReplica(store, replica, { digest: writer.digest(), isSynced: false }),
+      await store.serialized(blockId, (locked) =>
+        finalizeReplica(locked, replica, { digest: writer.digest(), isSynced: false }),
       );
   }
 }
