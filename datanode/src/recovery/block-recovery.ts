@@ -58,7 +58,7 @@ export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
  * has them all, whereas a power loss may have shortened any other, even a finalized one.
  * @param truncateTo see {@link planRecovery}
  */
-export function keepsAcknowledgedBytes(
+function keepsAcknowledgedBytes(
   candidates: readonly { readonly info: ReplicaRecoveryInfo }[],
   truncateTo?: number,
 ): boolean {

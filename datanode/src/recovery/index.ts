@@ -1,2 +1,2 @@
-export { keepsAcknowledgedBytes, planRecovery, recoverBlock } from './block-recovery.js';
+export { recoverBlock } from './block-recovery.js';
 export { LocalRecoveryPeer, type RecoveryPeer, RemoteRecoveryPeer } from './recovery-peer.js';

@@ -4,11 +4,6 @@ import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import { deletionDispatcherOf, internalBlockCountsOf } from '../members/internals.js';
 import type { SimMember } from '../world/types.js';
 
-/** A datanode sends each decoded internal block to the target of another one. */
-export function swapDecodedBlocksBug(texts: string[]): void {
-  texts.reverse();
-}
-
 /**
  * Leaves a source out of each order, as HDFS did with busy ones. The datanode takes its internal block for lost
  * (HDFS-14768).

@@ -121,3 +121,11 @@ export function ignoreDeletionReportsBug({ running }: SimMember): void {
   handler.incrementalReport = (uuid, storage, entries, nowMs) =>
     take(uuid, storage, entries.filter(isDelivered), nowMs);
 }
+
+/** Never takes back that a datanode is silent. */
+export function staySilentBug({ running }: SimMember): void {
+  const topology = running?.server?.blocks.topology;
+  if (topology === undefined) return;
+  const setSilent = topology.setSilent.bind(topology);
+  topology.setSilent = (datanode, isSilent) => setSilent(datanode, isSilent || datanode.isSilent);
+}

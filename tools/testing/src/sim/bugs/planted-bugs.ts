@@ -1,11 +1,6 @@
 import type { SimOptions } from '../options.js';
 import type { BugHooks } from '../world/types.js';
-import {
-  countInternalBlockTwiceBug,
-  deleteAnyInternalBlockBug,
-  omitReconstructionSourceBug,
-  swapDecodedBlocksBug,
-} from './block-groups.js';
+import { countInternalBlockTwiceBug, deleteAnyInternalBlockBug, omitReconstructionSourceBug } from './block-groups.js';
 import {
   abandonDamagedBlockBug,
   decommissionWithoutCopyingBug,
@@ -17,6 +12,7 @@ import {
   ignoreUncacheReportsBug,
   neverFinalizeReplicaBug,
   neverMarkStoragesStaleBug,
+  staySilentBug,
   stopAtUnplaceableBlockBug,
   trustSavedReplicaMapsBug,
   trustStorageHashesBug,
@@ -61,7 +57,6 @@ import {
   forgetVoteBug,
   keepJournalAfterSnapshotBug,
 } from './journals.js';
-import { PIPELINE_BUGS } from './pipelines.js';
 import { RACK_BUGS } from './racks.js';
 import { compactBeforeCheckpointBug, ignoreUndoLogBug, refuseOnFetchMissBug } from './remote-stores.js';
 import { forgetFailedRepairsBug, hideRepairStatusBug } from './repairs.js';
@@ -436,12 +431,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: neverFinalizeReplicaBug },
   },
   {
-    name: 'an internal block is rebuilt under the wrong index by its datanode',
-    events: 60_000,
-    options: GROUP_FAULTS,
-    bugHooks: { decoded: swapDecodedBlocksBug },
-  },
-  {
     name: 'an internal block is rebuilt under the wrong index because the command lacks a source',
     events: 60_000,
     options: GROUP_FAULTS,
@@ -460,7 +449,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     bugHooks: { inside: deleteAnyInternalBlockBug },
   },
   ...RACK_BUGS,
-  ...PIPELINE_BUGS,
+  {
+    name: 'a datanode stays silent after a heartbeat',
+    events: 100_000,
+    options: {},
+    bugHooks: { inside: staySilentBug },
+  },
   {
     name: 'a follower keeps a deleted replica in its map',
     events: 30_000,

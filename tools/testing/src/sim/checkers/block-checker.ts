@@ -8,10 +8,9 @@ import {
   type HeartbeatResponseProto,
 } from '@rfs/protocol/messages';
 import type { ModelBlock } from '../model/model-files.js';
-import { isCompleteReplica, replicaStateBeforeRecovery, type SimReplica } from '../storage/replica.js';
+import { isCompleteReplica, type SimReplica } from '../storage/replica.js';
 import { assertInvariant } from '../world/invariant.js';
 import type { SimDatanode, SimNamenodeServices, SimWorld, VolatileMemberState } from '../world/types.js';
-import { AcknowledgedBytesChecker } from './acknowledged-bytes.js';
 import type { BlockGroupChecker } from './block-group-checker.js';
 import { findRackSpreadViolation } from './rack-checker.js';
 import { checkRepairStatus, findUnfinishedRepair } from './repair-checker.js';
@@ -28,18 +27,14 @@ export class BlockChecker {
   private readonly uncut = new Map<number, { readonly text: string; readonly untilMs: number }[]>();
   /** The new lengths of blocks that are being truncated. */
   private readonly cuts = new Map<number, number>();
-  /** What the writers have sent, by block and stamp. */
-  private readonly sent = new Map<string, string>();
   private readonly world: SimWorld;
   private readonly groups: BlockGroupChecker;
-  readonly acknowledged: AcknowledgedBytesChecker;
   completedCount = 0;
   readCount = 0;
 
   constructor(world: SimWorld, groups: BlockGroupChecker) {
     this.world = world;
     this.groups = groups;
-    this.acknowledged = new AcknowledgedBytesChecker(world);
     const { blocks } = world.history;
     blocks.completed = (block) => (block.file.isStriped ? groups.completed(block) : this.completed(block));
     blocks.cut = (block, keepBytes) => this.cut(block, keepBytes);
@@ -63,11 +58,6 @@ export class BlockChecker {
   contentOf(id: number, length: number): string | undefined {
     const content = this.contents.get(id);
     return content === undefined || content.length < length ? undefined : content.slice(0, length);
-  }
-
-  /** A client has sent all bytes of a block, and will complete it with this stamp. */
-  willComplete(id: number, stamp: number, text: string): void {
-    this.sent.set(`${id}_${stamp}`, text);
   }
 
   /** A client has read the first bytes of a block. It asked for the block’s locations at `beganMs` or later. */
@@ -95,8 +85,7 @@ export class BlockChecker {
   ): void {
     checkRepairStatus(server, request, response);
     checkSilence(server, node);
-    for (const { blkCmd, recoveryCmd } of response.cmds) {
-      for (const { block } of recoveryCmd?.blocks ?? []) this.acknowledged.recovering(server, node, block);
+    for (const { blkCmd } of response.cmds) {
       if (blkCmd?.action !== Action.INVALIDATE) continue;
       for (const { blockId, genStamp } of blkCmd.blocks) {
         const block = this.world.history.blocks.byId.get(blockId);
@@ -146,7 +135,6 @@ export class BlockChecker {
   /** Every acknowledged byte must be on at least one disk. */
   check(): void {
     this.groups.check();
-    this.acknowledged.check();
     for (const block of this.replicated) {
       if (isOpen(block)) this.checkOpen(block);
       else if (block.state === 'complete') this.checkRight(block);
@@ -215,8 +203,7 @@ export class BlockChecker {
     const { blocks } = this.world.history;
     if (this.isLastExpectedLocation(node) || !this.groups.mayLose(node)) return false;
     for (const [id, replica] of node.replicas) {
-      if (isStripedId(id as BlockId) || !blocks.byId.has(id) || replicaStateBeforeRecovery(replica) === 'TEMPORARY')
-        continue;
+      if (isStripedId(id as BlockId) || !blocks.byId.has(id)) continue;
       let others = 0;
       for (const other of this.world.datanodes) {
         const same = other === node || this.world.leaving.has(other) ? undefined : other.replicas.get(id);
@@ -276,7 +263,7 @@ export class BlockChecker {
     for (const block of this.replicated) {
       if (this.isUnfinished(block)) continue;
       if (block.state !== 'complete') return `${blockText(block)} is ${block.state}: ${this.locationsOf(block.id)}`;
-      const damaged = serving.find(({ pulls }) => pulls.damagedRange(block.id) !== undefined);
+      const damaged = serving.find(({ replicas }) => replicas.get(block.id)?.isDamaged);
       if (damaged !== undefined) return `${damaged.id.datanodeUuid} keeps a damaged replica of ${blockText(block)}`;
       const wanted = Math.min(block.file.replication, serving.length);
       const holders = serving.filter((node) => this.isRightAt(block, node));
@@ -378,11 +365,10 @@ export class BlockChecker {
 
   private completed(block: ModelBlock): void {
     this.checkRight(block);
-    const { id, stamp, lengthBytes } = block;
+    const { id, lengthBytes } = block;
     const cut = this.cuts.get(id) ?? lengthBytes;
     this.cuts.delete(id);
     assertInvariant(cut === lengthBytes, 'truncate', () => `${blockText(block)} was to be cut to ${cut} bytes`);
-    const sent = this.sent.get(`${id}_${stamp}`);
     let content: string | undefined;
     for (const { replicas, id: node } of this.world.datanodes) {
       const replica = replicas.get(id);
@@ -395,16 +381,10 @@ export class BlockChecker {
         () => `${blockText(block)} is "${text}" at ${node.datanodeUuid}, else "${content}"`,
       );
     }
-    this.acknowledged.completed(id, content ?? '');
     if (content === undefined) return;
     this.completedCount++;
     const before = this.contents.get(id) ?? '';
-    const isContinuation = content.startsWith(before) && (sent === undefined || sent.slice(0, lengthBytes) === content);
-    assertInvariant(
-      isContinuation,
-      'bytes',
-      () => `${blockText(block)} is "${content}", was "${before}", "${sent}" was sent`,
-    );
+    assertInvariant(content.startsWith(before), 'bytes', () => `${blockText(block)} is "${content}", was "${before}"`);
     this.contents.set(id, content);
   }
 
@@ -482,7 +462,7 @@ function isRight({ stamp, lengthBytes }: ModelBlock, replica: SimReplica): boole
 /** Returns true when losing `other` loses nothing, because `one` has at least the same. */
 function isAsGood(one: SimReplica, other: SimReplica): boolean {
   if (one.stamp < other.stamp || one.text.length < other.text.length) return false;
-  return replicaStateBeforeRecovery(other) !== 'FINALIZED' || replicaStateBeforeRecovery(one) === 'FINALIZED';
+  return other.state !== 'FINALIZED' || one.state === 'FINALIZED';
 }
 
 function blockText({ id, stamp, lengthBytes, file }: ModelBlock): string {

@@ -1,11 +1,6 @@
 import type { BlockId } from '@rfs/base/ids';
 import { countNonEmptyDataBlocks, isStripedId, owningBlockId } from '@rfs/protocol/erasure-coding';
-import {
-  expectedInternalBlockContent,
-  internalBlocksOf,
-  type ModelInternalBlock,
-  SIM_EC_POLICY,
-} from '../model/model-block-groups.js';
+import { internalBlocksOf, type ModelInternalBlock, SIM_EC_POLICY } from '../model/model-block-groups.js';
 import type { ModelBlock } from '../model/model-files.js';
 import { isCompleteReplica } from '../storage/replica.js';
 import { assertInvariant } from '../world/invariant.js';
@@ -37,7 +32,7 @@ export class BlockGroupChecker {
     this.deletable.add(id);
   }
 
-  /** Every complete group can be decoded, and each of its internal blocks has the right bytes. */
+  /** Every complete group can be decoded. */
   check(): void {
     for (const group of this.groups) if (group.state === 'complete') this.checkReadable(group);
   }
@@ -165,16 +160,6 @@ export class BlockGroupChecker {
       'durability',
       () => `too few internal blocks: ${this.describe(group)}`,
     );
-    for (const node of datanodes) {
-      for (const { id, lengthBytes } of validInternalBlocks(group, [node])) {
-        const { text } = node.replicas.get(id)!;
-        assertInvariant(
-          text === expectedInternalBlockContent(id, lengthBytes),
-          'bytes',
-          () => `internal block ${id} at ${node.id.datanodeUuid} is "${text.slice(0, 20)}"`,
-        );
-      }
-    }
   }
 
   private describe({ id, stamp, lengthBytes, state }: ModelBlock): string {

@@ -5,7 +5,7 @@ import { REFUSED_OUTCOME } from '../model/model-blocks.js';
 import { simulateRpcCall } from '../storage/index.js';
 import { assertInvariant } from '../world/invariant.js';
 import { SimProcess } from '../world/process.js';
-import type { SimClientCall, SimClientReply, SimDatanode, SimWorld } from '../world/types.js';
+import type { SimClientCall, SimClientReply, SimWorld } from '../world/types.js';
 import { formatCallResponse, isMutatingMethod, needsRetryCache, SIM_SUPERUSER, userOfSimClient } from './calls.js';
 import {
   appendFileJob,
@@ -23,8 +23,6 @@ import { drawClientOperation, drawReplication, SIM_WORKLOAD_PATHS, type SimClien
 /** How long a client waits for an answer. One in three clients uses the short time. */
 const TIMEOUTS_MS = [2500, 8000, 20_000];
 const RETRY_MS = 150;
-/** How long a client waits for an answer of a datanode. */
-const DATANODE_TIMEOUT_MS = 1500;
 const LOGIN_TIMEOUT_MS = 2500;
 /** For this long, all clients prefer the same path. */
 const HOT_MS = 20_000;
@@ -246,8 +244,7 @@ export class SimClient {
     else if (step.type === 'status')
       this.call(SIM_SUPERUSER, 'getFileInfo', { src: step.path }, step.coordinated, step.path);
     else if (step.type === 'pause') this.world.scheduler.after(step.ms, () => this.resume(undefined));
-    else if (step.type === 'login') this.logIn(step.identifier);
-    else this.callDatanodes(step.nodes, step.work);
+    else this.logIn(step.identifier);
   }
 
   private logIn(identifier: Uint8Array): void {
@@ -258,25 +255,6 @@ export class SimClient {
       running?.process.receive(this.endpoint, () => running.server?.services.tokens.verify(identifier, back));
     };
     simulateRpcCall(this.world, this, member.endpoint, LOGIN_TIMEOUT_MS, verify, (result) => this.resume(result));
-  }
-
-  private callDatanodes(nodes: readonly SimDatanode[], work: (node: SimDatanode) => unknown): void {
-    const results: unknown[] = nodes.map(() => undefined);
-    let left = nodes.length;
-    if (left === 0) this.world.scheduler.after(0, () => this.resume(results));
-    for (const [i, node] of nodes.entries()) {
-      simulateRpcCall<unknown>(
-        this.world,
-        this,
-        node.endpoint,
-        DATANODE_TIMEOUT_MS,
-        (back) => node.serve(this.endpoint, work, back),
-        (result) => {
-          results[i] = result;
-          if (--left === 0) this.resume(results);
-        },
-      );
-    }
   }
 
   private call(

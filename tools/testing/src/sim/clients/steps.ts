@@ -1,8 +1,8 @@
 import type { Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
-import type { DatanodeInfoProto, LocatedBlockProto } from '@rfs/protocol/messages';
+import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import type { ClientMethod } from '@rfs/protocol/service';
-import type { SimDatanode, SimWorld } from '../world/types.js';
+import type { SimWorld } from '../world/types.js';
 import { toExtendedBlock } from './calls.js';
 
 /** The next step of a client in a job that takes several steps. */
@@ -10,11 +10,6 @@ export type ClientJobStep =
   | { readonly type: 'ask'; readonly method: ClientMethod; readonly request: unknown }
   /** A read whose result is compared with what the log has for the path. */
   | { readonly type: 'status'; readonly path: string; readonly coordinated: boolean }
-  | {
-      readonly type: 'datanodes';
-      readonly nodes: readonly SimDatanode[];
-      readonly work: (node: SimDatanode) => unknown;
-    }
   /** Any namenode is asked to verify a delegation token. The result is undefined if it does not answer. */
   | { readonly type: 'login'; readonly identifier: Uint8Array }
   | { readonly type: 'pause'; readonly ms: number };
@@ -24,6 +19,7 @@ export type SimClientJob<T = void> = Generator<ClientJobStep, T, unknown>;
 export interface ClientJobContext {
   readonly world: SimWorld;
   readonly random: Random;
+  readonly endpoint: number;
   /** The client name that holds the leases. */
   readonly holder: string;
   /** The client with this name never sends anything again. */
@@ -40,19 +36,8 @@ export function* callNamenode<T>(method: ClientMethod, request: unknown): SimCli
   return (yield { type: 'ask', method, request }) as T | Failure;
 }
 
-export function* callDatanodes(
-  nodes: readonly SimDatanode[],
-  work: (node: SimDatanode) => unknown,
-): SimClientJob<readonly unknown[]> {
-  return (yield { type: 'datanodes', nodes, work }) as readonly unknown[];
-}
-
 export function fromLocatedBlock({ b }: LocatedBlockProto): SimClientBlock {
   return { id: b.blockId, stamp: b.generationStamp, length: b.numBytes ?? 0 };
-}
-
-export function toSimDatanodes(world: SimWorld, locs: readonly DatanodeInfoProto[]): SimDatanode[] {
-  return locs.map(({ id }) => world.datanodeAt(id));
 }
 
 export function toBlockProto({ id, stamp, length }: SimClientBlock) {

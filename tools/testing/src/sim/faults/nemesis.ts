@@ -3,6 +3,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { RaftMessage } from '@rfs/namenode/consensus/raft';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
+import { scanReplicas } from '../storage/damage.js';
 import type { SimCluster } from '../world/cluster.js';
 import { NO_LINK_FAULTS } from '../world/network.js';
 import type { SimRemoteStore } from '../world/remote-store.js';
@@ -23,14 +24,12 @@ const UNPROVEN_BYTES = 6 << 10;
 const SEGMENT_HEADER_BYTES = 4096;
 const HANG_MS = 180_000;
 const RACK_OUTAGE_MS = 40_000;
-const REBOOT_MS = 1000;
 const SAFE_MS = 8000;
 /** The longest time for which clients do nothing. */
 const IDLE_MS = 240_000;
 /** The faults on which a run focuses happen this many times as often. */
 const FOCUS = 40;
 const DAMAGED_ONE_IN = 4;
-const DAMAGED_RANGES = 4;
 
 interface Fault {
   readonly name: string;
@@ -85,7 +84,6 @@ export class Nemesis {
       { name: 'crash a datanode', weight: 12, strike: () => this.crashDatanode(this.pickDatanode()) },
       { name: 'restart a datanode', weight: 8, strike: () => this.announceRestart(this.pickDatanode()) },
       { name: 'power failure of a datanode', weight: 4, strike: () => this.cutDatanodePower(this.pickDatanode()) },
-      { name: 'power failure in a pipeline', weight: 6, strike: () => this.cutPipelinePower() },
       { name: 'pause a datanode', weight: 6, strike: () => this.pauseDatanode(this.pickDatanode()) },
       { name: 'cut off a datanode', weight: 8, strike: () => this.cutDatanode(this.pickDatanode()) },
       { name: "lose a datanode's disk", weight: 6, strike: () => this.loseReplicas(this.pickDatanode()) },
@@ -206,33 +204,16 @@ export class Nemesis {
     world.stopDatanode(node, lost, 20 + random.below(this.outageMs()));
   }
 
-  /** Replicas that are being written lose their last byte unless it is synced. Some finalized ones are back in `rbw`. */
-  private cutDatanodePower(node: SimDatanode | undefined, withinMs = this.outageMs()): void {
+  /** Some finalized replicas are back in `rbw`. Only `sim/data-path` loses unsynced bytes. */
+  private cutDatanodePower(node: SimDatanode | undefined): void {
     if (node?.isOn !== true) return;
-    this.world.crashDatanode(node, 20 + this.random.below(withinMs));
+    this.crashDatanode(node);
     for (const [id, replica] of node.replicas) {
-      const block = this.world.history.blocks.byId.get(id);
-      if (replica.state === 'RBW' && block?.state === 'open' && !block.file.isStriped) {
-        replica.text = replica.text.slice(0, Math.max(1, block.lengthBytes, replica.text.length - 1));
-        replica.isTorn = true;
-      }
-      if (replica.state !== 'FINALIZED' || node.pulls.damagedRange(id) !== undefined || this.random.below(2) === 0)
-        continue;
+      if (replica.state !== 'FINALIZED' || replica.isDamaged || this.random.below(2) === 0) continue;
       this.world.groupChecker.excuse(id);
       replica.state = 'RWR';
-      replica.formerStamp = replica.stamp;
+      replica.wasFinalized = true;
     }
-  }
-
-  /** All datanodes of a pipeline but one reboot quickly. That one may freeze, with the only complete replica. */
-  private cutPipelinePower(): void {
-    const { world, random } = this;
-    world.betweenPackets = ([survivor, ...others]) => {
-      if (world.isEnding || others.length === 0) return;
-      world.betweenPackets = undefined;
-      for (const node of others) this.cutDatanodePower(node, REBOOT_MS);
-      if (random.below(3) === 0) this.pauseDatanode(survivor);
-    };
   }
 
   private pauseDatanode(node: SimDatanode | undefined): void {
@@ -305,17 +286,18 @@ export class Nemesis {
     server.blocks.reportBadBlock(block, node.id.datanodeUuid, '');
   }
 
-  /** Damages replicas of a datanode, and for some blocks all others too. Some are damaged in the same range. */
+  /** Damages replicas of a datanode, and for some blocks all others too. */
   private damage(node: SimDatanode | undefined): void {
     if (node === undefined) return;
     const { random, world } = this;
     for (const [id, { stamp }] of node.replicas) {
       if (isStripedId(id as BlockId) || random.below(DAMAGED_ONE_IN) > 0) continue;
       const victims = random.below(2) === 0 ? [node] : world.datanodes;
-      for (const { pulls } of victims) pulls.spoil({ id, stamp }, random.below(DAMAGED_RANGES));
+      for (const victim of victims)
+        if (victim.isRfs && victim.holds(id, stamp)) victim.replicas.get(id)!.isDamaged = true;
     }
     const server = world.leader()?.running?.server;
-    if (server !== undefined) for (const { pulls } of world.datanodes) pulls.scan(server);
+    if (server !== undefined) for (const each of world.datanodes) scanReplicas(world, each, server);
   }
 
   private emptyDatanode(node: SimDatanode | undefined): void {

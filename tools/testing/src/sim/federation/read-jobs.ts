@@ -1,7 +1,7 @@
 import { isFailure } from '@rfs/base/failure';
 import type { ResponseOf } from '@rfs/protocol/service';
 import { formatCallResponse } from '../clients/calls.js';
-import { formatLocatedBlocks, locateBlocksJob, readBlocksJob } from '../clients/file-jobs.js';
+import { formatLocatedBlocks, locateBlocksJob, readBlocks } from '../clients/file-jobs.js';
 import { type ClientJobContext, callNamenode, type SimClientJob } from '../clients/steps.js';
 import {
   formatModelBlocks,
@@ -42,7 +42,7 @@ export function* readAndCheckSnapshotFile(
     'snapshot',
     () => `${path} has the blocks ${seen} for a reader; it had ${[...states].join(', ')}`,
   );
-  yield* readBlocksJob(worker, blocks, beganMs);
+  readBlocks(worker, blocks, beganMs);
 }
 
 /**

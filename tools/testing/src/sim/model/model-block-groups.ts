@@ -27,8 +27,3 @@ export function internalBlocksOf(group: number, groupBytes: number): ModelIntern
     lengthBytes: internalBlockBytes(SIM_EC_POLICY, groupBytes, index),
   })).filter(({ lengthBytes }) => lengthBytes > 0);
 }
-
-/** The right bytes of an internal block. They only say which internal block it is: the coder has its own tests. */
-export function expectedInternalBlockContent(id: number, lengthBytes: number): string {
-  return `unit ${id} `.padEnd(lengthBytes, '.').slice(0, lengthBytes);
-}

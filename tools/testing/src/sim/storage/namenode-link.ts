@@ -13,6 +13,7 @@ import type {
   BlockReceivedAndDeletedResponseProto,
   BlockReportRequestProto,
   BlockReportResponseProto,
+  CommitBlockSynchronizationRequestProto,
   DatanodeCommandProto,
   DatanodeRegistrationProto,
   HeartbeatResponseProto,
@@ -30,11 +31,14 @@ import { RpcClientIdentity } from '@rfs/protocol/rpc';
 import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
 import type { SimProcess } from '../world/process.js';
 import type { SimDatanode, SimMember, SimNamenodeServices, SimWorld } from '../world/types.js';
+import { scanReplicas } from './damage.js';
 import { simulateRpcCall } from './rpc.js';
 
 const TIMEOUT_MS = 3000;
 /** Pause before the next attempt, when a namenode does not answer. */
 const PAUSE_MS = 500;
+/** The longest time between a recovery's changes to the replicas and its call to the namenode. */
+const RECOVERY_MS = 300;
 /** A full report that waits for another link looks again after this time. */
 const WAIT_MS = 20;
 /** The first full report is sent within this time. */
@@ -116,7 +120,7 @@ export class SimDatanodeToNamenodeLink {
 
   /** The namenode has become the leader, so it gets a full report soon, but not from a datanode like Apache's. */
   reportToLeader(): void {
-    if (!this.datanode.pulls.isEnabled) return;
+    if (!this.datanode.isRfs) return;
     const nowMs = this.process.monotonicMs();
     if (this.fullReportDueMs > nowMs + FIRST_REPORT_MS) {
       this.fullReportDueMs = nowMs + this.random.below(FIRST_REPORT_MS);
@@ -229,7 +233,7 @@ export class SimDatanodeToNamenodeLink {
     );
     this.call<{ response: HeartbeatResponseProto; term: number }>(
       (server, back) => {
-        this.datanode.pulls.scan(server);
+        scanReplicas(this.world, this.datanode, server);
         const response = server.services.datanodes.heartbeat(request, this.datanode.ip);
         if (!isFailure(response)) this.world.blockChecker.scheduled(server, this.datanode, request, response);
         back(isFailure(response) ? response : { response, term: server.term });
@@ -240,11 +244,11 @@ export class SimDatanodeToNamenodeLink {
         this.datanode.heard(this, { status: response.haStatus, term });
         if (response.rfsWantsReport === true) this.reportToLeader();
         for (const { blockId: id, genStamp: stamp, numBytes = 0 } of response.rfsVerify) {
-          this.datanode.work.finalizeIfComplete({ id, stamp }, numBytes);
+          const replica = this.datanode.replicas.get(id);
+          if (replica?.state === 'RWR' && replica.stamp === stamp && replica.text.length === numBytes)
+            this.datanode.store(id, { stamp, text: replica.text, state: 'FINALIZED' });
           this.verify(id);
         }
-        if (response.haStatus.state === HaState.ACTIVE)
-          this.datanode.silent = response.rfsSilent.map(({ datanodeUuid }) => datanodeUuid);
         this.executeCommands(response.cmds, term);
         this.scope.onHeartbeatResponse(
           response.rfsScope,
@@ -260,10 +264,23 @@ export class SimDatanodeToNamenodeLink {
   /** Reports the replica as verified, if it is good. */
   verify(id: number): void {
     const replica = this.datanode.replicas.get(id);
-    if (replica?.state !== 'FINALIZED' || this.datanode.pulls.damagedRange(id) !== undefined) return;
+    if (replica?.state !== 'FINALIZED' || replica.isDamaged) return;
     if (!this.scope.has(id as BlockId)) return;
     const info = incrementalReportEntry(id, replica.stamp, replica.text.length, BlockStatus.RECEIVED);
     this.reports.add(this.datanode.volume, { ...info, rfsVerified: true });
+  }
+
+  /** Sends the outcome of a recovery. If it is lost or refused, the leader orders another recovery. */
+  commitRecovery(request: CommitBlockSynchronizationRequestProto): void {
+    const { member, datanode } = this;
+    this.process.setTimer(this.random.below(RECOVERY_MS), () =>
+      this.world.network.carry(datanode.endpoint, member.endpoint, () => {
+        const { server, process } = member.running ?? {};
+        process?.receive(datanode.endpoint, () =>
+          server?.services.blockChanges.commitBlockSynchronization(request, { reply: () => {}, fail: () => {} }),
+        );
+      }),
+    );
   }
 
   private incremental(): void {

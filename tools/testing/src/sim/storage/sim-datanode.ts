@@ -26,12 +26,10 @@ import { assertInvariant, InvariantViolation } from '../world/invariant.js';
 import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/process.js';
 import { simDatanodeHostName } from '../world/racks.js';
 import type { HeartbeatHaStatus, SimDatanode, SimWorld } from '../world/types.js';
-import { SimBlockRecovery } from './block-recovery.js';
 import { incrementalReportEntry, SimDatanodeToNamenodeLink } from './namenode-link.js';
-import { SimPullRepairs } from './pull-repairs.js';
+import { recoverAtOnce } from './recovery-outcome.js';
 import { SimRepairExecutor } from './repairs.js';
-import { applyDatanodeRestart, type BlockReference, replicaStateBeforeRecovery, type SimReplica } from './replica.js';
-import { type ReplicaListener, SimReplicaOperations } from './replica-operations.js';
+import type { SimReplica } from './replica.js';
 import { SimReplicaCache } from './sim-cache.js';
 
 const PORT = 9866;
@@ -55,15 +53,14 @@ interface Nameservice {
 }
 
 /** @inheritdoc SimDatanode */
-export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
+export class SimDatanodeMachine implements SimDatanode {
   copyFault: SimDatanode['copyFault'];
   readonly endpoint: number;
   ip: string;
   readonly rack: string;
   private readonly hostName: string;
   readonly replicas = new Map<number, SimReplica>();
-  readonly work: SimReplicaOperations;
-  readonly pulls: SimPullRepairs;
+  readonly isRfs: boolean;
   readonly cache: SimReplicaCache = new SimReplicaCache(this);
   readonly vanished = new Set<number>();
   volume: ReportedVolume;
@@ -71,14 +68,13 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
   links: readonly SimDatanodeToNamenodeLink[] = [];
   owners = this.noOwners();
   isShuttingDown = false;
-  silent: readonly string[] = [];
   private uuid: string;
   private disks = 0;
   private readonly world: SimWorld;
   private readonly random: Random;
   private readonly clock: ClockFaults;
   private readonly nameservices = new Map<SimWorld, Nameservice>();
-  private deletions: BlockReference[] = [];
+  private deletions: { readonly id: number; readonly stamp: number }[] = [];
   private repairs!: SimRepairExecutor;
   /** From a clean stop until the verification: the replicas that the saved map has, but the disk does not. */
   private phantoms: Map<number, SimReplica> | undefined;
@@ -96,8 +92,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
       wallMs: drawInitialWallClockMs(this.random.fork('clock')),
     };
     this.volume = { storageId: `DS-${this.uuid}`, storageType: 'DISK' };
-    this.work = new SimReplicaOperations(this.replicas, this);
-    this.pulls = new SimPullRepairs(world, this, number !== APACHE_NUMBER);
+    this.isRfs = number !== APACHE_NUMBER;
   }
 
   get isOn(): boolean {
@@ -125,7 +120,7 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
     });
     this.process = process;
     this.repairs = new SimRepairExecutor(world, this, this.random);
-    applyDatanodeRestart(this.replicas);
+    for (const replica of this.replicas.values()) if (replica.state === 'RBW') replica.state = 'RWR';
     this.nameservices.clear();
     this.owners = this.noOwners();
     this.links = world.everyMember
@@ -171,12 +166,20 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
 
   holds(id: number, stamp: number): boolean {
     const replica = this.replicas.get(id);
-    return replica !== undefined && replica.stamp === stamp && replicaStateBeforeRecovery(replica) === 'FINALIZED';
+    return replica !== undefined && replica.stamp === stamp && replica.state === 'FINALIZED';
   }
 
-  serve<T>(endpoint: number, work: (node: SimDatanode) => T, back: (result: T | undefined) => void): void {
-    if (this.process === undefined) back(undefined);
-    else this.process.receive(endpoint, () => back(work(this)));
+  answers(endpoint: number): boolean {
+    const { network } = this.world;
+    return (
+      this.process?.isPaused === false && (endpoint === this.endpoint || network.connects(endpoint, this.endpoint))
+    );
+  }
+
+  store(id: number, replica: SimReplica): void {
+    const old = this.replicas.get(id);
+    this.replicas.set(id, replica);
+    if (replica.state !== old?.state || replica.stamp !== old.stamp || old.state === 'FINALIZED') this.reportAgain(id);
   }
 
   registrationFor({ storageInfo }: NamespaceInfoProto): DatanodeRegistrationProto {
@@ -192,8 +195,8 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
       storageInfo,
       keys,
       softwareVersion: '3.4.1',
-      rfsPulls: this.pulls.isEnabled,
-      rfsRelease: this.pulls.isEnabled ? 'simulated' : undefined,
+      rfsPulls: this.isRfs,
+      rfsRelease: this.isRfs ? 'simulated' : undefined,
       rfsFederates: true,
       rfsGuardsGroups: true,
     };
@@ -235,8 +238,8 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
 
   find(id: number): ReturnType<SimDatanode['find']> {
     const replica = this.replicas.get(id) ?? this.phantoms?.get(id);
-    if (replica === undefined || replica.state === 'TEMPORARY' || this.isBeingDeleted(id, replica)) return undefined;
-    const status = replicaStateBeforeRecovery(replica) === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
+    if (replica === undefined || this.isBeingDeleted(id, replica)) return undefined;
+    const status = replica.state === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
     return { volume: this.volume, info: incrementalReportEntry(id, replica.stamp, replica.text.length, status) };
   }
 
@@ -247,8 +250,8 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
     const report = new VolumeBlockReport(this.volume, step);
     const finalized = new Map<number, number>();
     for (const [id, replica] of new Map([...(this.phantoms ?? []), ...this.replicas])) {
-      const state = replicaStateBeforeRecovery(replica);
-      if (state === 'TEMPORARY' || this.isBeingDeleted(id, replica)) continue;
+      const { state } = replica;
+      if (this.isBeingDeleted(id, replica)) continue;
       if (!scope.hasInFullReport(id as BlockId, replica.stamp)) continue;
       report.add(id, replica.text.length, replica.stamp, replicaStateToProto(state), scope.isUnclaimed(id as BlockId));
       if (state === 'FINALIZED') finalized.set(id, replica.stamp);
@@ -274,22 +277,14 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
     if (this.repairs.execute(name, command)) return;
     if (command.cmdType === CommandType.BlockRecoveryCommand) {
       for (const task of command.recoveryCmd?.blocks ?? []) {
-        new SimBlockRecovery(this.world, this, task, () => choice.active?.member).run();
+        const outcome = recoverAtOnce(this.world, this, task);
+        if (outcome !== undefined) link.commitRecovery(outcome);
       }
     } else if (command.blkIdCmd !== undefined) {
       this.cache.obey(command.blkIdCmd);
     } else if (command.blkCmd?.action === Action.INVALIDATE) {
       this.invalidate(command.blkCmd);
     }
-  }
-
-  receiving(id: number, { stamp, text }: SimReplica): void {
-    this.owners.recordWrite(id as BlockId, stamp);
-    this.reportReplica(id, stamp, text.length, BlockStatus.RECEIVING);
-  }
-
-  received(id: number, { stamp, text }: SimReplica): void {
-    this.reportReplica(id, stamp, text.length, BlockStatus.RECEIVED);
   }
 
   verify(id: number): void {
@@ -328,12 +323,13 @@ export class SimDatanodeMachine implements SimDatanode, ReplicaListener {
     if (this.deletions.length === blocks.length) this.deleteNext();
   }
 
-  /** A namenode has ordered something that does not fit the replica, so the namenodes are told about it. */
+  /** Tells the namenodes about a replica that has changed, or that does not fit an order. */
   reportAgain(id: number): void {
     const replica = this.replicas.get(id);
-    if (replica === undefined || replica.state === 'TEMPORARY') return;
-    if (replicaStateBeforeRecovery(replica) === 'FINALIZED') this.received(id, replica);
-    else this.receiving(id, replica);
+    if (replica === undefined) return;
+    const { stamp, text, state } = replica;
+    if (state !== 'FINALIZED') this.owners.recordWrite(id as BlockId, stamp);
+    this.reportReplica(id, stamp, text.length, state === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING);
   }
 
   private isBeingDeleted(id: number, { stamp }: SimReplica): boolean {

@@ -97,7 +97,6 @@ export class SimCluster implements SimWorld {
   /** Called for every message between members. It may cause a fault. */
   onMessage: (member: SimMember, message: RaftMessage) => void = () => {};
   onStart: SimWorld['onStart'] = () => {};
-  betweenPackets: SimWorld['betweenPackets'];
 
   constructor(options: SimOptions, bugHooks: BugHooks, place?: SimFederationContext) {
     this.place = place;
@@ -243,8 +242,7 @@ export class SimCluster implements SimWorld {
       return server && this.leaving.unfinished(server);
     };
     this.waitUntilHealthy(() => groups.map(unfinishedIn).find(Boolean));
-    for (const { links, pulls } of this.datanodes)
-      if (!pulls.isEnabled) for (const link of links) link.requestRegularReport();
+    for (const { links, isRfs } of this.datanodes) if (!isRfs) for (const link of links) link.requestRegularReport();
   }
 
   /** Runs until the block maps of all remaining namenodes of `groups` equal the disks of this cluster's datanodes. */

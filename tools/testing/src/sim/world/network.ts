@@ -43,9 +43,14 @@ export class SimNetwork {
 
   /** Sends something over a connection. It arrives once, or is `lost`. */
   carry(from: number, to: number, deliver: () => void, lost?: () => void): void {
+    if (this.connects(from, to)) this.scheduler.after(this.delay(), deliver);
+    else lost?.();
+  }
+
+  /** Draws whether something that is sent now arrives. */
+  connects(from: number, to: number): boolean {
     const { lossOneIn } = this.linkFaults;
-    if (this.isCut(from, to) || (lossOneIn > 0 && this.random.below(lossOneIn) === 0)) lost?.();
-    else this.scheduler.after(this.delay(), deliver);
+    return !this.isCut(from, to) && (lossOneIn === 0 || this.random.below(lossOneIn) > 0);
   }
 
   /** Like {@link carry}, but what is lost is retransmitted once, perhaps long after its sender has given up or exited. */

@@ -45,7 +45,6 @@ import type { HashedMemoryStore } from '../members/hashed-store.js';
 import type { ModelBlock } from '../model/model-files.js';
 import type { SimOptions } from '../options.js';
 import type { SimReplica } from '../storage/replica.js';
-import type { SimReplicaOperations } from '../storage/replica-operations.js';
 import type { SimKms } from './kms.js';
 import type { SimNetwork } from './network.js';
 import type { SimProcess } from './process.js';
@@ -54,8 +53,6 @@ import type { SimScheduler } from './scheduler.js';
 
 /** A whole cluster with its clients. The seed determines everything. */
 export interface SimWorld {
-  /** Called with the datanodes of a pipeline between two of its packets. */
-  betweenPackets: ((nodes: readonly SimDatanode[]) => void) | undefined;
   /** Called when the program of a member has started. */
   onStart: (member: SimMember) => void;
   readonly scheduler: SimScheduler;
@@ -232,8 +229,8 @@ export interface SimDatanode {
   readonly ip: string;
   readonly rack: string;
   readonly replicas: Map<number, SimReplica>;
-  readonly work: SimReplicaOperations;
-  readonly pulls: PullRepairsView;
+  /** False for a datanode like Apache's. */
+  readonly isRfs: boolean;
   readonly cache: { readonly blocks: number[] };
   volume: ReportedVolume;
   process: SimProcess | undefined;
@@ -244,8 +241,6 @@ export interface SimDatanode {
   start(): void;
   /** True while its heartbeats announce a clean stop. */
   isShuttingDown: boolean;
-  /** The uuids of the datanodes that a leader has last named as silent. */
-  silent: readonly string[];
   /** kill -9: everything that was written stays on disk. */
   crash(): void;
   /** A clean stop. The next start reports the present replicas as unverified, although the files of `lost` are gone. */
@@ -258,8 +253,10 @@ export interface SimDatanode {
   loseDisk(): void;
   /** Returns true when it has a finalized replica with exactly this stamp. */
   holds(id: number, stamp: number): boolean;
-  /** Carries out a call from `endpoint`. Nothing answers while the program does not run. */
-  serve<T>(endpoint: number, work: (node: SimDatanode) => T, back: (result: T | undefined) => void): void;
+  /** Draws whether a call from `endpoint` would be answered now. */
+  answers(endpoint: number): boolean;
+  /** Adds or replaces a replica, and reports it unless it has only grown. */
+  store(id: number, replica: SimReplica): void;
   registrationFor(info: NamespaceInfoProto): DatanodeRegistrationProto;
   heartbeatRequest(
     link: NamenodeLinkView,
@@ -279,21 +276,8 @@ export interface SimDatanode {
   /** A namenode has reported its role. */
   heard(link: NamenodeLinkView, word: HeartbeatHaStatus): void;
   obey(link: NamenodeLinkView, command: DatanodeCommandProto, term: number): void;
-  receiving(id: number, replica: SimReplica): void;
-  received(id: number, replica: SimReplica): void;
   /** Tells all namenodes that the replica is good, if it is. */
   verify(id: number): void;
-}
-
-/** What the other parts use of `SimPullRepairs`. */
-export interface PullRepairsView {
-  readonly isEnabled: boolean;
-  /** Undefined unless the replica is damaged. */
-  damagedRange(id: number): number | undefined;
-  /** Damages a range of the finalized replica, if there is one. */
-  spoil(block: { readonly id: number; readonly stamp: number }, range: number): void;
-  /** Reports the damaged replicas, as the block scanner does. */
-  scan(server: SimNamenodeServices): void;
 }
 
 /** What the other parts use of `SimOperator`. */
@@ -321,12 +305,7 @@ export interface DecommissionListView {
 
 /** What the other parts use of `BlockChecker`. */
 interface BlockCheckerView {
-  readonly acknowledged: {
-    record(id: number, stamp: number, text: string): void;
-    check(): void;
-  };
   contentOf(id: number, length: number): string | undefined;
-  willComplete(id: number, stamp: number, text: string): void;
   read(id: number, text: string, beganMs: number): void;
   scheduled(
     server: SimNamenodeServices,
@@ -426,8 +405,6 @@ export interface BugHooks {
   readonly copied?: (store: HashedMemoryStore) => HashedMemoryStore;
   /** A read returns the state id from when the call arrived, not from when it was carried out. */
   readonly stateIdOnArrival?: boolean;
-  /** Changes the order of the internal blocks that a datanode has decoded, before it sends them to their targets. */
-  readonly decoded?: (texts: string[]) => void;
   /** A member that lost its disk comes back with its old Raft id. */
   readonly keepsName?: boolean;
 }

@@ -48,6 +48,14 @@ export const DATA_PATH_BUGS: Readonly<Record<string, readonly SourcePatch[]>> = 
   'a recovery does not wait for a datanode that may have the only complete replica': [
     { module: RECOVERY, after: 'if (', right: 'failed > 0', wrong: 'false' },
   ],
+  'a recovery omits the datanodes that were heard before its primary': [
+    {
+      module: 'namenode/dist/blocks/recovery/block-recovery.js',
+      after: '? fresh : ',
+      right: 'all',
+      wrong: 'all.filter(({ storage }) => storage.datanode.lastUpdateMs >= status.nowMs)',
+    },
+  ],
   'a restarted replica decides a recovery': [
     {
       module: STORE_RECOVERY,
