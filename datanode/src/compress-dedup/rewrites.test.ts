@@ -224,7 +224,7 @@ for (const isCompressed of [false, true]) {
           longer.subarray(COMPRESSIBLE_TEST_DATA.length - (COMPRESSIBLE_TEST_DATA.length % 512)),
         ),
       );
-      await writer.finish(store);
+      await writer.finish();
     };
     const truncate = async (id: number, newId: number): Promise<void> => {
       await initReplicaRecovery(store, makeTestBlock(id), 1002);

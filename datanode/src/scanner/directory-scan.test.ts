@@ -156,7 +156,7 @@ test('replicas that are being written are ignored', async () => {
   await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   await compare(node);
   assert.deepEqual(node.fixture.events, ['receiving 1', 'received 1_1001 3000', 'receiving 2']);
-  await writer.finish(node.store);
+  await writer.finish();
   await node.end();
 });
 

@@ -11,7 +11,6 @@ export { ReplicaTrashEmptier } from './deleting/trash-emptier.js';
 export { isMediaError, isSingleFileError } from './disk/disk-errors.js';
 export { DiskSet, type DiskSetOptions } from './disk/disk-set.js';
 export type { FileCalls, FileStatus } from './disk/file-calls.js';
-export { closeOperationsFor, runFileOperations } from './disk/file-operations.js';
 export type { BlockFile, FileSystem } from './disk/file-system.js';
 export { BACKGROUND_IO_CLIENT } from './disk/file-system.js';
 export {
@@ -89,16 +88,15 @@ export {
   recoverRbw,
 } from './writing/append-and-pipeline-recovery.js';
 export { initReplicaRecovery, type ReplicaRecoveryInfo, updateReplicaUnderRecovery } from './writing/block-recovery.js';
-export { convertTemporaryToRbw, createRbw, createTemporary, type NewReplicaOptions } from './writing/create-replica.js';
+export { createRbw, createTemporary, type NewReplicaOptions } from './writing/create-replica.js';
+export { ABANDONED, type CompletedWrite, endWrite, type WriteOutcome } from './writing/end-write.js';
 export {
-  type FinalizeOptions,
   finalizeIfComplete,
-  finalizeReplica,
   recordDigest,
   reportFinalizedReplica,
 } from './writing/finalize.js';
 export { syncFile } from './writing/fsync.js';
 export type { ReplicaWriteClient, WritableReplica } from './writing/open-for-write.js';
-export { createRepairReplica, finalizeRepairReplica } from './writing/repair-replica.js';
+export { createRepairReplica } from './writing/repair-replica.js';
 export { type ReplicaWriteListener, ReplicaWriter } from './writing/replica-writer.js';
 export { SharedReplicaLengths } from './writing/write-progress.js';

@@ -82,7 +82,7 @@ const changes: Readonly<Record<string, [change: (store: ReplicaStore) => Promise
       await openReplicaForAppend(store, makeTestBlock(ID), asGenerationStamp(1002), DATA.length, writer);
       const last = DATA.length - (DATA.length % 512);
       await writer.write(OTHER, checksumsOf(TEST_CHECKSUM_FORMAT, Buffer.concat([DATA.subarray(last), OTHER])));
-      await writer.finish(store);
+      await writer.finish();
     },
     Buffer.concat([DATA, OTHER]),
   ],
@@ -108,7 +108,7 @@ const changes: Readonly<Record<string, [change: (store: ReplicaStore) => Promise
       const writer = new TestReplicaWriter();
       await createTemporary(store, makeTestBlock(ID, 1002), TEST_REPLICA_OPTIONS, writer);
       await writer.write(OTHER, checksumsOf(TEST_CHECKSUM_FORMAT, OTHER));
-      await writer.finish(store);
+      await writer.finish();
     },
     OTHER,
   ],

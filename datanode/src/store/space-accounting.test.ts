@@ -39,7 +39,7 @@ test('space is reserved for a replica only while it is being written', async () 
   const next = new TestReplicaWriter();
   await recoverRbw(fixture.store, of, asGenerationStamp(1002), 5120, 5120, next);
   assert.equal(volume?.claimedBytes, (1 << 20) - 5120);
-  await next.finish(fixture.store);
+  await next.finish();
   assert.equal(volume?.claimedBytes, 0);
   await fixture.end();
 });
@@ -79,7 +79,7 @@ test('a full disk still serves its replicas and can finalize open ones', async (
   const data = seededBytes(600);
   await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
   fixture.files.replace = full;
-  await writer.finish(fixture.store);
+  await writer.finish();
   assert.equal(fixture.store.view(makeTestBlock(2 << 8).blockId)?.state, 'FINALIZED');
   await fixture.store.close();
   fixture.files.bootId = () => Promise.resolve('another boot');

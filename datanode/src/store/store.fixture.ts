@@ -20,7 +20,7 @@ import { saveReplicaMaps } from './saved-replica-map.js';
 import { StorageDirectories } from './volumes/storage-directories.js';
 import { RoundRobinPolicy } from './volumes/volume-choice.js';
 import { createRbw } from './writing/create-replica.js';
-import { finalizeReplica } from './writing/finalize.js';
+import { ABANDONED, type CompletedWrite, endWrite, type WriteOutcome } from './writing/end-write.js';
 import type { ReplicaWriteClient, WritableReplica } from './writing/open-for-write.js';
 import { type ReplicaWriteListener, ReplicaWriter } from './writing/replica-writer.js';
 
@@ -150,6 +150,8 @@ export class ReplicaStoreFixture {
 export class TestReplicaWriter implements ReplicaWriteClient, ReplicaWriteListener {
   replica!: WritableReplica['replica'];
   writer!: ReplicaWriter;
+  private open!: WritableReplica;
+  private ending: Promise<void> | undefined;
   private readonly waiting: { until: number; resolve: () => void }[] = [];
   private readonly files: FileSystem;
 
@@ -157,7 +159,10 @@ export class TestReplicaWriter implements ReplicaWriteClient, ReplicaWriteListen
     this.files = files;
   }
 
-  opened({ replica, files }: WritableReplica): void {
+  opened(open: WritableReplica): void {
+    const { replica, files } = open;
+    this.open = open;
+    this.ending = undefined;
     this.replica = replica;
     const target = { ...files, progress: replica.progress, directory: replica.volume.directories.rbw };
     this.writer = new ReplicaWriter(this.files, target, this);
@@ -177,7 +182,7 @@ export class TestReplicaWriter implements ReplicaWriteClient, ReplicaWriteListen
   }
 
   async stop(): Promise<void> {
-    await this.writer.close().finally(() => this.replica.leave());
+    await (this.ending?.catch(() => undefined) ?? this.endWrite(() => ABANDONED));
   }
 
   write(data: Uint8Array, checksums: Uint8Array): Promise<void> {
@@ -186,13 +191,19 @@ export class TestReplicaWriter implements ReplicaWriteClient, ReplicaWriteListen
     return new Promise((resolve) => this.waiting.push({ until: writer.lengthBytes, resolve }));
   }
 
-  async finish(store: ReplicaStore): Promise<void> {
+  async finish(kind: CompletedWrite['kind'] = 'finalized'): Promise<void> {
     const isSynced = this.writer.hasSyncedBytes;
     if (isSynced) this.writer.sync(true);
-    await this.stop();
-    const finalization = { digest: this.writer.digest(), isSynced };
-    await store.serialized(this.replica.blockId, (locked) => finalizeReplica(locked, this.replica, finalization));
-    await store.catalogs.flush(this.replica.volume);
+    await this.endWrite(() => ({ kind, digest: this.writer.digest(), isSynced }));
+    await this.open.store.catalogs.flush(this.replica.volume);
+  }
+
+  private endWrite(outcome: () => WriteOutcome): Promise<void> {
+    this.ending = this.writer.stop().then(
+      () => endWrite(this.open, outcome()),
+      (error) => endWrite(this.open, ABANDONED).then(() => Promise.reject(error)),
+    );
+    return this.ending;
   }
 }
 
@@ -229,7 +240,7 @@ export async function storeTestReplica(
 ): Promise<void> {
   const writer = await createTestReplica(store, of, format);
   await writer.write(data, checksumsOf(format, data));
-  await writer.finish(store);
+  await writer.finish();
 }
 
 /** The content of the replica, verified against its meta file. */

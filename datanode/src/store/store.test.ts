@@ -45,7 +45,7 @@ test('a replica goes from rbw to finalized, and is still there with its digest a
   await writer.write(data.subarray(0, 65_536), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(0, 65_536)));
   assert.equal(fixture.store.view(5 as BlockId)?.visibleBytes, 65_536);
   await writer.write(data.subarray(65_536), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(65_536)));
-  await writer.finish(fixture.store);
+  await writer.finish();
   assert.deepEqual(fixture.events, ['receiving 5', 'received 5_1001 100001']);
   const uuid = fixture.store.volumes[0]!.storageId;
   await fixture.store.close();
@@ -74,7 +74,7 @@ test('after a flush within a chunk, the next packet begins at the start of that 
     const chunkStart = written - (written % 512);
     writer.write(data.subarray(written, end), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(chunkStart, end)));
   }
-  await writer.finish(fixture.store);
+  await writer.finish();
   assert.deepEqual(await readTestReplicaContent(fixture.store, 6), data);
   await fixture.end();
 });
@@ -157,7 +157,7 @@ test('append continues within a chunk, and the digest is computed again', async 
   crc.writeUInt32BE(writer.writer.sumAfter(rest));
   await writer.write(rest, crc);
   await writer.write(data.subarray(1000), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(512)));
-  await writer.finish(fixture.store);
+  await writer.finish();
   assert.deepEqual(await readTestReplicaContent(fixture.store, 10), data);
   await fixture.digestQueue.idle();
   const view = fixture.store.view(10 as BlockId)!;
@@ -182,7 +182,7 @@ test('pipeline recovery stops the writer and truncates the replica to the acknow
   assert.equal(second.replica.onDiskBytes, 1300);
   assert.deepEqual(await readTestReplicaContent(fixture.store, 11), data.subarray(0, 1300));
   await second.write(data.subarray(1300), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(1024)));
-  await second.finish(fixture.store);
+  await second.finish();
   assert.equal(fixture.store.view(11 as BlockId)?.generationStamp, 1002);
   assert.deepEqual(await readTestReplicaContent(fixture.store, 11), data);
   await fixture.end();
@@ -294,7 +294,7 @@ test('a copy replaces a replica only if its generation stamp is newer, and a del
   await createTemporary(fixture.store, makeTestBlock(17, 1002), TEST_REPLICA_OPTIONS, writer);
   const data = seededBytes(800, 2);
   await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
-  await writer.finish(fixture.store);
+  await writer.finish();
   assert.deepEqual(await readTestReplicaContent(fixture.store, 17), data);
   assert.equal(await invalidateReplica(fixture.store, 17 as BlockId, asGenerationStamp(1001)), false);
   const { volume } = fixture.store.view(17 as BlockId)!;
@@ -320,7 +320,7 @@ test('a copy replaces an older replica from before a restart, unless a later rec
   const writer = new TestReplicaWriter();
   await createTemporary(fixture.store, makeTestBlock(18, 1005), TEST_REPLICA_OPTIONS, writer);
   await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
-  await writer.finish(fixture.store);
+  await writer.finish();
   assert.equal(fixture.store.view(18 as BlockId)?.generationStamp, 1005);
   await fixture.end();
 });

@@ -18,9 +18,10 @@ function replicaIn(state: UnfinalizedReplica['state']): UnfinalizedReplica {
 test('a replica changes its state only as in HDFS', () => {
   assert.throws(() => replicaIn('RWR').convertToRbw(), AssertionFailure);
   assert.throws(() => replicaIn('TEMPORARY').beginRecovery('TEMPORARY', 1002), AssertionFailure);
-  for (const state of ['RWR', 'RUR'] as const) assert.throws(() => replicaIn(state).take(WRITER, 0), AssertionFailure);
+  for (const state of ['RWR', 'RUR'] as const)
+    assert.throws(() => replicaIn(state).take(WRITER, [], 0), AssertionFailure);
   const written = replicaIn('RBW');
-  written.take(WRITER, 0);
+  written.take(WRITER, [], 0);
   assert.throws(() => written.beginRecovery('RBW', 1002), AssertionFailure);
 });
 

@@ -1,9 +1,9 @@
 import { assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { idToText } from '@rfs/base/ids';
+import type { BlockFile, FileOperation } from './disk/file-system.js';
 import type { ReplicaPaths } from './disk/layout.js';
 import { blockFileName, metaFileName } from './disk/layout.js';
-
 import { replicaDiskUsage } from './disk/space.js';
 import type { Volume } from './volumes/volume.js';
 import { SharedReplicaLengths } from './writing/write-progress.js';
@@ -26,7 +26,7 @@ export interface ActiveReplicaWriter {
  * A replica that is not finalized: it is being written, copied or recovered, or was left by a crash. Its methods
  * assert these invariants:
  * - The transitions are TEMPORARY or RWR → RBW; RBW, RWR or FINALIZED → RUR; and any state → FINALIZED.
- * - Only RBW and TEMPORARY have a writer.
+ * - Only RBW and TEMPORARY have a writer, and only one. Files are open only while there is a writer.
  * - The generation stamp and the recovery id only grow.
  */
 export class UnfinalizedReplica {
@@ -50,6 +50,8 @@ export class UnfinalizedReplica {
    */
   isHalfMoved = false;
   readonly progress = new SharedReplicaLengths();
+  /** The files that are open for the writer. Only the steps of {@link closeSteps} close them. */
+  private openFiles: readonly BlockFile[] = [];
   /** The length that is currently accounted for in the volume's used space. */
   private countedBytes = 0;
 
@@ -139,11 +141,16 @@ export class UnfinalizedReplica {
     this.generationStamp = generationStamp;
   }
 
-  /** Makes `owner` the writer, for up to about `expectedBytes` in total. Reserves space for the missing bytes. */
-  take(owner: ActiveReplicaWriter, expectedBytes: number): void {
+  /**
+   * Makes `owner` the writer, for up to about `expectedBytes` in total. Reserves space for the missing bytes.
+   * @param openFiles belong to the replica from now on. The writer only borrows them
+   */
+  take(owner: ActiveReplicaWriter, openFiles: readonly BlockFile[], expectedBytes: number): void {
+    assert(this.owner === null, 'a replica gets a second writer');
     assert(this.state === 'RBW' || this.state === 'TEMPORARY', `${this} gets a writer`);
     this.leave();
     this.owner = owner;
+    this.openFiles = openFiles;
     this.volume.written.add(this);
     this.reserve(expectedBytes);
   }
@@ -160,8 +167,20 @@ export class UnfinalizedReplica {
     this.claim(Math.min(missingBytes, MAX_RESERVED_BYTES, Math.max(0, Math.floor(shareBytes))) - this.claimedBytes);
   }
 
+  get hasOpenFiles(): boolean {
+    return this.openFiles.length > 0;
+  }
+
+  /** The steps that close the open files, which the caller must run. A second call returns none. */
+  closeSteps(): FileOperation[] {
+    const { openFiles } = this;
+    this.openFiles = [];
+    return openFiles.map((file) => ({ kind: 'close', file }));
+  }
+
   /** Removes the writer and the reserved space, because the next writer may never come (HDFS-8072). */
   leave(): void {
+    assert(!this.hasOpenFiles, 'a replica loses its writer while its files are open');
     this.countSpace();
     this.volume.written.delete(this);
     this.claim(-this.claimedBytes);

@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import type { BlockId } from '@rfs/base/ids';
 import type { UnfinalizedReplica } from './unfinalized-replica.js';
 import type { Volume } from './volumes/volume.js';
@@ -67,12 +68,10 @@ function isOwned(replica: UnfinalizedReplica | undefined): boolean {
   return replica !== undefined && replica.owner !== null;
 }
 
-/**
- * Stops a replica's writer and removes it as the owner regardless of the result, so that callers do not retry forever.
- */
 async function stopWriting(replica: UnfinalizedReplica | undefined): Promise<void> {
   if (replica === undefined || replica.owner === null) return;
   const { owner } = replica;
   await owner.stop();
-  if (replica.owner === owner) replica.leave();
+  // Otherwise the callers would retry forever.
+  assert(replica.owner !== owner, `the writer of ${replica} has stopped without ending its write`);
 }

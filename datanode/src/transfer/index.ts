@@ -17,7 +17,6 @@ export type {
   MainThreadWriteCalls,
   OpenForWriteRequest,
   OpenForWriteResult,
-  WriteCompletionOptions,
 } from './main-thread-calls.js';
 export { blockFromProto, blockToProto, checkBlockIdAndStamps, storageTypeToProto } from './proto-conversions.js';
 export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';

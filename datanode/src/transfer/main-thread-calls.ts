@@ -4,12 +4,12 @@ import type { DatanodeInfoProto, ShortCircuitShmIdProto, ShortCircuitShmSlotProt
 import type {
   Block,
   ChecksumFormat,
-  FinalizeOptions,
   LocateReplicaRequest,
   ReplicaLocation,
   ReplicaVolumeMove,
   SerializableReplicaView,
   StorageType,
+  WriteOutcome,
 } from '../store/index.js';
 import type { AccessRefusalListener } from './access.js';
 
@@ -57,27 +57,12 @@ export interface OpenForWriteResult {
   readonly directory: string;
 }
 
-/** How to complete a replica that was fully written. */
-export interface WriteCompletionOptions extends FinalizeOptions {
-  /**
-   * Whether the replica is finalized, joins a pipeline, or replaces a damaged replica with the same generation stamp.
-   */
-  readonly ending: 'finalize' | 'rbw' | 'repair';
-  /** True when the balancer must not move the replica. */
-  readonly pinned?: boolean;
-  /** True to report to the namenodes that a previously existing replica is now valid. */
-  readonly confirms?: boolean;
-}
-
 /** Calls about replicas being written. The worker assigns each `write` id and never reuses it. */
 export interface MainThreadWriteCalls {
   /** @param user for whom space is reserved */
   openWrite(write: number, request: OpenForWriteRequest, user: string | undefined): Promise<OpenForWriteResult>;
-  /**
-   * Ends a write, after which the worker no longer modifies the files. Without a completion, or if completing fails,
-   * the replica is left for recovery, and an unfinished copy is removed.
-   */
-  endWrite(write: number, completion: WriteCompletionOptions | null): Promise<void>;
+  /** Ends a write, after which the worker no longer uses the files. See the store's `endWrite`. */
+  endWrite(write: number, outcome: WriteOutcome): Promise<void>;
   /** Reports a disk error during a write. */
   writeFailed(write: number, error: Error): void;
 }

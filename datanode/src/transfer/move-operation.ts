@@ -171,7 +171,7 @@ async function receiveFrom(service: DataTransferDeps, block: Block, request: OpR
         format,
         acks: false,
         isOnlyReplica: false,
-        plan: { ending: 'finalize', deleteHint: request.delHint },
+        plan: { kind: 'finalized', deleteHint: request.delHint },
         expectedDigest: undefined,
         syncOnClose: false,
         share: {

@@ -1,24 +1,20 @@
 import { unreachable } from '@rfs/base/assert';
 import {
-  type BlockFile,
-  closeOperationsFor,
-  convertTemporaryToRbw,
+  ABANDONED,
   createRbw,
   createRepairReplica,
   createTemporary,
-  finalizeRepairReplica,
-  finalizeReplica,
+  endWrite,
   openReplicaForAppend,
-  pinReplica,
   type ReplicaStore,
   type ReplicaWriteClient,
   recoverAppend,
   recoverRbw,
-  runFileOperations,
   type UnfinalizedReplica,
   type WritableReplica,
+  type WriteOutcome,
 } from '../store/index.js';
-import type { MainThreadWriteCalls, OpenForWriteRequest, WriteCompletionOptions } from '../transfer/index.js';
+import type { MainThreadWriteCalls, OpenForWriteRequest } from '../transfer/index.js';
 import type { MainThreadServices } from './main-thread-services.js';
 import type { WorkerHandle } from './task-dispatcher.js';
 
@@ -28,7 +24,7 @@ export interface ReplicaWriterWatcher {
 }
 
 /**
- * Opens and settles the replicas that one worker writes. A replica keeps its owner until that worker has returned it,
+ * Opens and ends the writes of one worker. A replica keeps its owner until that worker has returned it,
  * or has exited. So nothing else touches its files while a write may still be running.
  */
 export function createWriteCallHandlers(
@@ -38,14 +34,14 @@ export function createWriteCallHandlers(
 ): MainThreadWriteCalls {
   const writes = new Map<number, RemoteWrite>();
   let hasExited = false;
-  const end = (write: number, completion: WriteCompletionOptions | null): Promise<void> => {
-    const ended = writes.get(write)!.end(completion);
+  const endWriteOf = (write: number, outcome: WriteOutcome): Promise<void> => {
+    const ended = writes.get(write)!.endWrite(outcome);
     writes.delete(write);
     return ended;
   };
   void worker.exited.then(() => {
     hasExited = true;
-    return Promise.allSettled([...writes.keys()].map((write) => end(write, null)));
+    return Promise.allSettled([...writes.keys()].map((write) => endWriteOf(write, ABANDONED)));
   });
   return {
     async openWrite(write, request, user) {
@@ -54,17 +50,17 @@ export function createWriteCallHandlers(
       const opening = open(store, request, owner);
       const { replica, files } = await store.unlessStalled(request.block.blockId, opening).catch((error) => {
         // No worker will return a replica that is opened after a stall. Disk errors are reported to the store.
-        void Promise.allSettled([opening.then(() => owner.end(null))]);
+        void Promise.allSettled([opening.then(() => owner.endWrite(ABANDONED))]);
         throw error;
       });
       writes.set(write, owner);
       if (request.writer !== undefined) writers.watch(replica, request.writer);
-      if (hasExited) await end(write, null);
+      if (hasExited) await endWriteOf(write, ABANDONED);
       const { data, meta } = files;
       const directory = replica.volume.directories.rbw;
       return { ...files, data: data.descriptor, meta: meta.descriptor, progress: replica.progress.cells, directory };
     },
-    endWrite: end,
+    endWrite: endWriteOf,
     writeFailed: (write, error) => writes.get(write)?.diskFailed(error),
   };
 }
@@ -118,57 +114,12 @@ class RemoteWrite implements ReplicaWriteClient {
     this.service.store.diskError(this.open.replica.volume, error);
   }
 
-  /** See {@link MainThreadWriteCalls.endWrite}. */
-  end(completion: WriteCompletionOptions | null): Promise<void> {
-    return this.service.store.unlessStalled(this.open.replica.blockId, this.release(completion));
-  }
-
-  private async release(completion: WriteCompletionOptions | null): Promise<void> {
-    const { replica, files } = this.open;
-    const unclosed = [files.data, files.meta];
-    const close = () => runFileOperations(this.service.store.files, closeOperationsFor(unclosed.splice(0)));
-    const report = (error: Error): void => this.diskFailed(error);
-    try {
-      // A replica of a pipeline is closed in the disk call that finalizes it.
-      if (completion?.ending !== 'finalize' || replica.state !== 'RBW') await close();
-      if (completion !== null) await this.settle(replica, completion, unclosed);
-    } catch (error) {
-      report(error as Error);
-      throw error;
-    } finally {
-      if (unclosed.length > 0) await close().catch(report);
-      await this.abandon(replica).catch(report);
-      this.markEnded();
-    }
-  }
-
-  private async settle(
-    replica: UnfinalizedReplica,
-    completion: WriteCompletionOptions,
-    unclosed: BlockFile[],
-  ): Promise<void> {
+  endWrite(outcome: WriteOutcome): Promise<void> {
     const { store, verified } = this.service;
-    const { ending, digest } = completion;
-    const { blockId, generationStamp, onDiskBytes: lengthBytes, volume } = replica;
-    if (ending === 'rbw') return convertTemporaryToRbw(store, replica);
-    await store.serialized(blockId, async (locked) => {
-      replica.leave();
-      if (!store.has(replica) || replica.state === 'RUR') throw new Error(`the replica was taken over: ${replica}`);
-      if (ending === 'repair') await finalizeRepairReplica(locked, replica, digest!);
-      else await finalizeReplica(locked, replica, completion, unclosed);
-      if (completion.pinned) await pinReplica(locked, replica);
-      if (completion.confirms)
-        verified({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest!);
+    const { blockId, generationStamp, onDiskBytes: lengthBytes, volume } = this.open.replica;
+    const ending = endWrite(this.open, outcome, ({ confirms, digest }) => {
+      if (confirms) verified({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest!);
     });
-  }
-
-  /** Leaves the replica for a recovery, or removes a copy that was not settled. */
-  private async abandon(replica: UnfinalizedReplica): Promise<void> {
-    const { store } = this.service;
-    if (replica.owner === this) replica.leave();
-    if (replica.state !== 'TEMPORARY' || !store.has(replica)) return;
-    await store.serialized(replica.blockId, async (locked) => {
-      if (store.has(replica)) await locked.discard(replica);
-    });
+    return store.unlessStalled(blockId, ending.finally(this.markEnded));
   }
 }

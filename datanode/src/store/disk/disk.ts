@@ -20,7 +20,7 @@ export class Disk {
   readonly scheduler: IoScheduler;
   readonly context: DiskContext;
   /** The descriptors that will be closed together when the current event-loop iteration ends. */
-  private readonly unclosed: number[] = [];
+  private readonly toClose: number[] = [];
 
   constructor(scheduler: IoScheduler, context: DiskContext) {
     this.scheduler = scheduler;
@@ -44,9 +44,9 @@ export class Disk {
 
   /** Closes a file that was only read. PERF: one request closes all such files of an event-loop iteration. */
   closeLater(descriptor: number): void {
-    if (this.unclosed.push(descriptor) > 1) return;
+    if (this.toClose.push(descriptor) > 1) return;
     this.context.fileCalls.endOfIteration(() => {
-      const start = this.startOf(this.unclosed.splice(0).map((each) => [CLOSE, each]));
+      const start = this.startOf(this.toClose.splice(0).map((each) => [CLOSE, each]));
       // Closing a file that was only read cannot lose data.
       const done = () => undefined;
       this.scheduler.submit({

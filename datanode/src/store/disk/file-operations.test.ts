@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Worker } from 'node:worker_threads';
-import { closeOperationsFor, openFilePair, runFileOperations } from './file-operations.js';
+import { openFilePair, runFileOperations } from './file-operations.js';
 import { createTestFileSystem, realFileSystem } from './node-files.fixture.js';
 import { portableSystemCalls } from './portable-calls.js';
 
@@ -41,7 +41,7 @@ for (const [name, files] of Object.entries(fileSystems)) {
     assert.deepEqual([descriptorsOf(a), descriptorsOf(b)], [1, 1]);
     const c = join(directory, 'c');
     await runFileOperations(files, [
-      ...closeOperationsFor(opened),
+      ...opened.map((file) => ({ kind: 'close', file }) as const),
       { kind: 'rename', from: a, to: c },
       { kind: 'rename', from: b, to: a },
     ]);
@@ -68,7 +68,7 @@ for (const [name, files] of Object.entries(fileSystems)) {
     const failing = runFileOperations(files, [
       { kind: 'rename', from: a, to: join(directory, 'c') },
       { kind: 'rename', from: b, to: missing },
-      ...closeOperationsFor([await files.open(b, 'update')]),
+      { kind: 'close', file: await files.open(b, 'update') },
     ]);
     await assert.rejects(failing, { message: `ENOENT: no such file or directory, rename '${b}' -> '${missing}'` });
     assert.deepEqual(fs.readdirSync(directory).sort(), ['a', 'bä']);

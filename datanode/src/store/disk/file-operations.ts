@@ -43,9 +43,9 @@ export async function rollBackFileOperations(
   failedAt: number,
   opened: readonly BlockFile[],
 ): Promise<void> {
-  const unclosed = steps.slice(failedAt + 1).flatMap((step) => (step.kind === 'close' ? [step.file] : []));
+  const unreached = steps.slice(failedAt + 1).flatMap((step) => (step.kind === 'close' ? [step.file] : []));
   // The caller reports the error of the step.
-  await Promise.allSettled([...opened, ...unclosed].map((file) => file.close()));
+  await Promise.allSettled([...opened, ...unreached].map((file) => file.close()));
   for (const step of steps.slice(0, failedAt).reverse()) {
     if (step.kind !== 'rename') continue;
     await files.rename(step.to, step.from).catch((error) => {
@@ -65,9 +65,4 @@ export function openFilePair(
     { kind: 'open', path: first, mode },
     { kind: 'open', path: second, mode },
   ]) as Promise<[BlockFile, BlockFile]>;
-}
-
-/** The steps that close these files. */
-export function closeOperationsFor(opened: readonly BlockFile[]): FileOperation[] {
-  return opened.map((file) => ({ kind: 'close', file }));
 }

@@ -217,7 +217,7 @@ async function reopen(
     throw error;
   }
   store.events.receiving(replica);
-  return assignReplicaWriter(replica, writable, user, estimatedBytes);
+  return assignReplicaWriter(locked, replica, writable, user, estimatedBytes);
 }
 
 /**
@@ -259,7 +259,7 @@ async function resume(
     await closeReplicaFiles(writable);
     throw error;
   }
-  return assignReplicaWriter(replica, writable, user, estimatedBytes);
+  return assignReplicaWriter(locked, replica, writable, user, estimatedBytes);
 }
 
 /** The checks of FsDatasetImpl.recoverCheck. */

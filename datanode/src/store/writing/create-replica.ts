@@ -2,9 +2,7 @@ import type { GenerationStamp } from '@rfs/base/ids';
 import type { Block } from '../block.js';
 import type { ChecksumFormat } from '../disk/meta-header.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
-import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { StorageType } from '../volumes/volume.js';
-import { installReplicaCopy } from './move-replica-files.js';
 import {
   assignReplicaWriter,
   openWritableFiles,
@@ -79,18 +77,6 @@ export function createTemporary(
   );
 }
 
-/**
- * Changes a copy into a replica that is being written, because its pipeline will continue to write it
- * (FsDatasetImpl.convertTemporaryToRbw). The replica is reported: if the pipeline then loses this datanode, the namenode
- * must know that it has a replica to delete.
- */
-export function convertTemporaryToRbw(store: ReplicaStore, replica: UnfinalizedReplica): Promise<void> {
-  return store.serialized(replica.blockId, async (locked) => {
-    await installReplicaCopy(locked, replica, 'RBW');
-    store.events.receiving(replica);
-  });
-}
-
 /** Creates a replica and its files. */
 export async function createReplicaWithFiles(
   locked: LockedBlock,
@@ -107,7 +93,7 @@ export async function createReplicaWithFiles(
       format: target.format,
       crc: 0,
     });
-    return assignReplicaWriter(replica, files, user, block.lengthBytes);
+    return assignReplicaWriter(locked, replica, files, user, block.lengthBytes);
   } catch (error) {
     store.diskError(replica.volume, error as Error);
     await locked.discard(replica);

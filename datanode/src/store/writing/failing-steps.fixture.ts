@@ -22,8 +22,8 @@ import {
 import { moveToVolume } from '../volumes/move-to-volume.js';
 import { openReplicaForAppend, recoverAppend, recoverClose, recoverRbw } from './append-and-pipeline-recovery.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from './block-recovery.js';
-import { convertTemporaryToRbw, createTemporary } from './create-replica.js';
-import { createRepairReplica, finalizeRepairReplica } from './repair-replica.js';
+import { createTemporary } from './create-replica.js';
+import { createRepairReplica } from './repair-replica.js';
 
 export const TEST_BLOCK_ID = 5 as BlockId;
 const DATA = seededBytes(3000);
@@ -103,7 +103,7 @@ export const REPLICA_CHANGE_SCENARIOS: Readonly<Record<string, Change>> = {
   finalizing: {
     ackedBytes: 1300,
     before: written(1300, 1300),
-    change: (store, writer) => writer!.finish(store),
+    change: (_, writer) => writer!.finish(),
   },
   'an append': {
     ackedBytes: 1300,
@@ -112,7 +112,7 @@ export const REPLICA_CHANGE_SCENARIOS: Readonly<Record<string, Change>> = {
       const writer = new TestReplicaWriter();
       await openReplicaForAppend(store, makeTestBlock(TEST_BLOCK_ID), asGenerationStamp(1002), 1300, writer);
       await write(writer, 1300, 3000);
-      await writer.finish(store);
+      await writer.finish();
     },
   },
   'an append to a half-moved replica': {
@@ -171,10 +171,7 @@ export const REPLICA_CHANGE_SCENARIOS: Readonly<Record<string, Change>> = {
       const writer = new TestReplicaWriter();
       await createRepairReplica(store, makeTestBlock(TEST_BLOCK_ID), TEST_CHECKSUM_FORMAT, writer);
       await write(writer, 0, 1300);
-      await writer.stop();
-      await store.serialized(TEST_BLOCK_ID, (locked) =>
-        finalizeRepairReplica(locked, writer.replica, writer.writer.digest()!),
-      );
+      await writer.finish('repaired');
     },
   },
   'a move to another volume': {
@@ -190,15 +187,14 @@ export const REPLICA_CHANGE_SCENARIOS: Readonly<Record<string, Change>> = {
   'a copy that replaces a finalized replica': {
     ackedBytes: 700,
     before: finalized(700),
-    change: async (store) => (await copy(store, 1300)).finish(store),
+    change: async (store) => (await copy(store, 1300)).finish(),
   },
   'a copy that replaces an unfinished replica': {
     ackedBytes: 700,
     before: written(900, 700),
     change: async (store) => {
       const writer = await copy(store, 1300);
-      await writer.stop();
-      await convertTemporaryToRbw(store, writer.replica);
+      await writer.finish('joined');
     },
   },
 };

@@ -1,5 +1,4 @@
 import type { Block } from '../block.js';
-import type { BlockFile } from '../disk/file-system.js';
 import { subdirOf } from '../disk/layout.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
@@ -17,15 +16,11 @@ export interface FinalizeOptions {
   readonly deleteHint?: string;
 }
 
-/**
- * Finalizes a replica that has no writer any more. A copy is always synced.
- * @param unclosed open files of a replica in `rbw`. They are removed from this list, and closed in the disk call that moves them
- */
+/** Finalizes a replica that is not written any more (FsDatasetImpl.finalizeBlock). A copy is always synced. */
 export async function finalizeReplica(
   locked: LockedBlock,
   replica: UnfinalizedReplica,
   { digest, isSynced, deleteHint = '' }: FinalizeOptions,
-  unclosed: BlockFile[] = [],
 ): Promise<void> {
   const { store } = locked;
   const { volume, blockId, generationStamp } = replica;
@@ -33,7 +28,7 @@ export async function finalizeReplica(
     await installReplicaCopy(locked, replica, 'FINALIZED');
     return reportFinalizedReplica(locked, store.view(blockId)!, digest, deleteHint);
   }
-  if (replica.directory !== null) await moveToFinalized(locked, replica, unclosed);
+  if (replica.directory !== null) await moveToFinalized(locked, replica);
   locked.keepFinalized(replica);
   if (isSynced) await volume.syncFinalized(blockId);
   const { lengthBytes } = store.view(blockId)!;

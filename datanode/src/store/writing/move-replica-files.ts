@@ -1,7 +1,7 @@
 import type { GenerationStamp } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
-import { closeOperationsFor, RollbackFailed, runFileOperations } from '../disk/file-operations.js';
-import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from '../disk/file-system.js';
+import { RollbackFailed, runFileOperations } from '../disk/file-operations.js';
+import { BACKGROUND_IO_CLIENT, type FileOperation, type FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { LockedBlock } from '../replica-store.js';
 import { replicaPaths, type UnfinalizedReplica } from '../unfinalized-replica.js';
@@ -10,46 +10,34 @@ import { syncReplica } from './fsync.js';
 import { replicaAlreadyExistsError } from './open-for-write.js';
 
 /**
- * Moves a replica into `finalized` or `rbw`. The meta file is moved first. After a crash in between, the startup scan
+ * The steps that move a replica into `finalized` or `rbw`, the meta file first. After a crash in between, the startup scan
  * finds the data file without a meta file and completes the move. If one rename fails, the other is undone.
- * @param unclosed open files of the replica, which are closed first
  */
-async function moveIn(
-  files: FileSystem,
-  from: ReplicaPaths,
-  to: ReplicaPaths,
-  unclosed: readonly BlockFile[] = [],
-): Promise<void> {
-  await runFileOperations(files, [
-    ...closeOperationsFor(unclosed),
+function moveInSteps(from: ReplicaPaths, to: ReplicaPaths): FileOperation[] {
+  return [
     { kind: 'rename', from: from.meta, to: to.meta },
     { kind: 'rename', from: from.data, to: to.data },
-  ]);
+  ];
 }
 
 /** Moves the files of a copy from `tmp` to their place. A failure leaves an older replica there unchanged. */
 export async function moveTemporaryFiles(files: FileSystem, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
   try {
-    await moveIn(files, from, to);
+    await runFileOperations(files, moveInSteps(from, to));
   } catch (error) {
     if (error instanceof RollbackFailed) await files.remove(to.meta);
     throw error;
   }
 }
 
-/**
- * Moves the files of a replica from `rbw` to `finalized`. After a failure, the replica's paths are still valid.
- * @param unclosed open files of the replica. They are removed from this list when they are closed
- */
-export async function moveToFinalized(
-  { store }: LockedBlock,
-  replica: UnfinalizedReplica,
-  unclosed: BlockFile[],
-): Promise<void> {
+/** Closes the files of a replica, and moves them from `rbw` to `finalized`. After a failure, its paths are still valid. */
+export async function moveToFinalized({ store }: LockedBlock, replica: UnfinalizedReplica): Promise<void> {
   const { volume, blockId, generationStamp } = replica;
   const [from, to] = [await replica.paths(), store.pathsAt(volume, blockId, generationStamp)];
   try {
-    await volume.intoFinalized(blockId, () => moveIn(store.files, from, to, unclosed.splice(0)));
+    await volume.intoFinalized(blockId, () =>
+      runFileOperations(store.files, [...replica.closeSteps(), ...moveInSteps(from, to)]),
+    );
   } catch (error) {
     if (error instanceof RollbackFailed) replica.isHalfMoved = true;
     throw error;
@@ -58,7 +46,7 @@ export async function moveToFinalized(
 
 /**
  * Moves the files of a finalized replica to `rbw`, and registers `replica` as open. The data file is moved first, so that a
- * crash leaves the state that {@link moveIn} describes. After a failure, the replica is either still finalized, or open.
+ * crash leaves the state that {@link moveInSteps} describes. After a failure, the replica is either still finalized, or open.
  * @param replica has the present generation stamp
  */
 export async function moveToRbw(

@@ -4,16 +4,13 @@ import type { AppendChecksumState } from '../content/last-chunk.js';
 import { openFilePair } from '../disk/file-operations.js';
 import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import type { ReplicaStore } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
 import type { ActiveReplicaWriter, UnfinalizedReplica } from '../unfinalized-replica.js';
 
 /** The future writer of a replica. It is stopped when another operation needs the replica. */
 export interface ReplicaWriteClient extends ActiveReplicaWriter {
-  /**
-   * Transfers the replica and its open files to the writer, which may be stopped from now on. Called while no other
-   * operation on the block runs.
-   */
+  /** Lends the replica and its open files to the writer, which may be stopped from now on, and must call `endWrite`. */
   opened(opened: WritableReplica): void;
 }
 
@@ -27,6 +24,7 @@ export interface WritableReplicaFiles extends AppendChecksumState {
 
 /** A replica that was opened for writing. */
 export interface WritableReplica {
+  readonly store: ReplicaStore;
   readonly replica: UnfinalizedReplica;
   readonly files: WritableReplicaFiles;
 }
@@ -50,13 +48,14 @@ export async function openWritableFiles(
  * @param expectedBytes the approximate final length of the replica
  */
 export function assignReplicaWriter(
+  { store }: LockedBlock,
   replica: UnfinalizedReplica,
   files: WritableReplicaFiles,
   user: ReplicaWriteClient,
   expectedBytes: number,
 ): WritableReplica {
-  const opened = { replica, files };
-  replica.take(user, expectedBytes);
+  const opened = { store, replica, files };
+  replica.take(user, [files.data, files.meta], expectedBytes);
   user.opened(opened);
   return opened;
 }

@@ -19,7 +19,7 @@ import {
 } from '../store.fixture.js';
 import { openReplicaForAppend, recoverClose, recoverRbw } from './append-and-pipeline-recovery.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from './block-recovery.js';
-import { convertTemporaryToRbw, createTemporary } from './create-replica.js';
+import { createTemporary } from './create-replica.js';
 import { finalizeIfComplete } from './finalize.js';
 
 const ID = 5 as BlockId;
@@ -89,14 +89,14 @@ const CHANGES: Readonly<Record<string, Change>> = {
   'more chunks': { before: hsynced, change: (_, writer) => write(writer, 3000), stamp: 1001 },
   'a close after more data': {
     before: hsynced,
-    change: async (store, writer) => (await write(writer, 1300)).finish(store),
+    change: async (_, writer) => (await write(writer, 1300)).finish(),
     stamp: 1001,
     lengthBytes: 1300,
   },
   'an append': { before: finalized, change: (store, writer) => appending(store, writer, 701), stamp: 1002 },
   'an append and its close': {
     before: finalized,
-    change: async (store, writer) => (await appending(store, writer, 1300)).finish(store),
+    change: async (store, writer) => (await appending(store, writer, 1300)).finish(),
     stamp: 1002,
     lengthBytes: 1300,
   },
@@ -137,14 +137,14 @@ const CHANGES: Readonly<Record<string, Change>> = {
   },
   'a first copy': {
     before: async (store) => new TestReplicaWriter(store.files),
-    change: async (store) => (await copying(store)).finish(store),
+    change: async (store) => (await copying(store)).finish(),
     keptBytes: 0,
     stamp: 1002,
     lengthBytes: 1300,
   },
   'a copy that replaces a replica': {
     before: finalized,
-    change: async (store) => (await copying(store)).finish(store),
+    change: async (store) => (await copying(store)).finish(),
     stamp: 1002,
     lengthBytes: 1300,
   },
@@ -152,8 +152,7 @@ const CHANGES: Readonly<Record<string, Change>> = {
     before: finalized,
     change: async (store) => {
       const writer = await copying(store);
-      await writer.stop();
-      await convertTemporaryToRbw(store, writer.replica);
+      await writer.finish('joined');
     },
     stamp: 1002,
   },

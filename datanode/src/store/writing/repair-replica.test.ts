@@ -13,7 +13,7 @@ import {
   TEST_CHECKSUM_FORMAT,
   TestReplicaWriter,
 } from '../store.fixture.js';
-import { createRepairReplica, finalizeRepairReplica } from './repair-replica.js';
+import { createRepairReplica } from './repair-replica.js';
 
 const DATA = seededBytes(3000);
 const SUMS = checksumsOf(TEST_CHECKSUM_FORMAT, DATA);
@@ -43,9 +43,12 @@ async function repair({ store }: ReplicaStoreFixture): Promise<void> {
   const { replica } = await createRepairReplica(store, BLOCK, TEST_CHECKSUM_FORMAT, user);
   const { writer } = user;
   writer.append(DATA, SUMS);
-  await user.stop();
-  if (replica.onDiskBytes < DATA.length) throw new Error('the copy is not complete');
-  await store.serialized(BLOCK.blockId, (locked) => finalizeRepairReplica(locked, replica, writer.digest()!));
+  await writer.drained();
+  if (replica.onDiskBytes < DATA.length) {
+    await user.stop();
+    throw new Error('the copy is not complete');
+  }
+  await user.finish('repaired');
 }
 
 test('after a power loss at any step of a repair, each file is the old one or the new one', async () => {

@@ -8,7 +8,7 @@ import { WriteBuffer } from './write-buffer.js';
 import type { SharedReplicaLengths } from './write-progress.js';
 
 /** PERF: shared, because capturing a stack for each replica is expensive. */
-const CLOSED = new Error('closed');
+const STOPPED = new Error('stopped');
 
 /** PERF: writes to the page cache cost half as much if they begin and end at multiples of this size. */
 const LARGE_PAGE_BYTES = 256 * 1024;
@@ -144,18 +144,13 @@ export class ReplicaWriter {
     return new Promise((resolve) => this.idle.push(resolve));
   }
 
-  /** Waits for running writes and closes the files. */
-  async close(): Promise<void> {
+  /** Waits for running writes, and releases preallocated space. Nothing more is written. The files stay open. */
+  async stop(): Promise<void> {
     await this.drained();
     // After a failure, a write may still be running.
     const isPreallocated = this.failure === null && this.lengthBytes > PREALLOCATION_BYTES;
-    this.failure ??= CLOSED;
-    try {
-      if (isPreallocated) await this.data.truncate(await this.data.sizeBytes());
-    } finally {
-      await this.data.close();
-      await this.meta.close();
-    }
+    this.failure ??= STOPPED;
+    if (isPreallocated) await this.data.truncate(await this.data.sizeBytes());
   }
 
   /** The digest of the whole replica; null when another writer has written its beginning. */

@@ -3,16 +3,15 @@ import { ByteWriter } from '@rfs/base/bytes';
 import type { PipelineAckProto } from '@rfs/protocol/messages';
 import { PipelineAckProto as PipelineAckCodec, Status } from '@rfs/protocol/messages';
 import { writeDelimitedMessage } from '@rfs/protocol/transfer';
-import { type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk } from '../../store/index.js';
+import { ABANDONED, type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk } from '../../store/index.js';
 import type { ClientTrafficShare } from '../fair-share.js';
-import type { WriteCompletionOptions } from '../main-thread-calls.js';
 import type { DataConnection } from '../wire/connection.js';
 import type { ConnectionLost } from '../wire/connection-lost.js';
 import type { Packet } from '../wire/packet.js';
 import type { DownstreamDatanode, DownstreamListener } from './downstream.js';
 import { PacketResponder, type PacketResponderListener } from './packet-responder.js';
 import { SocketReadCoalescer } from './read-coalescer.js';
-import type { PipelineReplicaWriter, ReplicaInPipeline } from './replica-in-pipeline.js';
+import type { PipelineReplicaWriter, ReplicaInPipeline, WritePlan } from './replica-in-pipeline.js';
 
 /** Reading pauses when buffered data reaches its limit, and resumes when it falls to this fraction of the limit. */
 const RESUME_FRACTION = 1 / 2;
@@ -42,7 +41,7 @@ type Flow = 'reading' | 'backlogged' | 'throttled';
 
 interface ReceiverOptions {
   /** How to complete the replica after the last packet. */
-  readonly plan: Pick<WriteCompletionOptions, 'ending' | 'deleteHint' | 'pinned'>;
+  readonly plan: WritePlan;
   /** The BLAKE3 digest that the whole replica must have. */
   readonly expectedDigest: Uint8Array | undefined;
   /** The connection that sends the packets. */
@@ -113,7 +112,7 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
   /** Called with the opened replica. */
   opened(replica: ReplicaInPipeline): void {
     this.inPipeline = replica;
-    if (this.state === 'failed') this.closing = this.closing!.then(() => this.abort(null));
+    if (this.state === 'failed') this.closing = this.closing!.then(() => replica.endWrite(ABANDONED));
   }
 
   /** Receives all data. Resolves when the replica has its final state, and rejects when the transfer has failed. */
@@ -211,10 +210,10 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
     this.replica.writer.progress.acknowledge(endBytes);
   }
 
-  finalizeLast(): void {
+  lastIsReady(): void {
     if (this.closing !== null) return;
-    if (this.writerCheck !== undefined) return void this.writerCheck.then(() => this.finalizeLast());
-    this.closing = this.finalize();
+    if (this.writerCheck !== undefined) return void this.writerCheck.then(() => this.lastIsReady());
+    this.closing = this.replica.endWrite(this.options.plan, this.options.expectedDigest);
     this.closing.then(
       () => this.responder.lastIsFinalized(),
       (error: Error) => this.fail(error),
@@ -401,12 +400,6 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
     if (this.state === 'draining') this.options.source.expectNothing();
   }
 
-  private async finalize(): Promise<void> {
-    const { plan, expectedDigest } = this.options;
-    await this.replica.writer.close();
-    await this.replica.settle(plan, expectedDigest);
-  }
-
   /** Ends the transfer after an error. The replica stays for recovery, but an unfinished copy is removed. */
   private fail(error: Error): void {
     if (this.hasEnded) return;
@@ -418,16 +411,13 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
     source.finish();
     if (source.waitingBytes > 0) wait(LAST_ACKS_MS, () => source.destroy());
     this.dropDownstream();
-    this.closing = this.abort(this.closing).then(() => this.reject(error));
+    this.closing = this.abort().then(() => this.reject(error));
   }
 
-  private async abort(finalizing: Promise<void> | null): Promise<void> {
-    await finalizing?.catch(() => undefined);
+  private async abort(): Promise<void> {
     await this.options.source.gone();
-    const replica = this.inPipeline;
-    if (finalizing === null) await replica?.writer.close().catch((error: Error) => replica.diskFailed(error));
+    await this.inPipeline?.endWrite(ABANDONED);
     this.responder.drop();
-    await replica?.abandon();
   }
 
   private dropDownstream(): void {

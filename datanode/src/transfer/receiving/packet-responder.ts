@@ -14,7 +14,7 @@ export interface PacketResponderListener {
   /** Called when all datanodes of the pipeline have acknowledged the data below `endBytes`. */
   acknowledged(endBytes: number): void;
   /** Called when all data is written here and downstream. Must finalize the replica, then call `lastIsFinalized`. */
-  finalizeLast(): void;
+  lastIsReady(): void;
   /** Called after the last ack was sent. */
   complete(): void;
   /** Called when this datanode must leave the pipeline. */
@@ -121,7 +121,7 @@ export class PacketResponder {
     return this.state === 'broken';
   }
 
-  /** Completes {@link PacketResponderListener.finalizeLast}. */
+  /** Completes {@link PacketResponderListener.lastIsReady}. */
   lastIsFinalized(): void {
     if (this.isBroken) return;
     assert(this.state === 'finalizing', 'a replica was finalized before its last packet was ready');
@@ -167,7 +167,7 @@ export class PacketResponder {
       }
       if (entry.last && entry.status === Status.SUCCESS && this.state === 'acknowledging') {
         this.state = 'finalizing';
-        this.listener.finalizeLast();
+        this.listener.lastIsReady();
         return;
       }
       this.entries.shift();

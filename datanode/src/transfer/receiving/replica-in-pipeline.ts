@@ -2,15 +2,19 @@ import type { BlockId } from '@rfs/base/ids';
 import type { ThreadChannel } from '@rfs/base/threads';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import {
+  ABANDONED,
   type ActiveReplicaWriter,
+  type BlockFile,
+  type CompletedWrite,
   type DiskSet,
   type ReplicaWriteListener,
   ReplicaWriter,
   SharedReplicaLengths,
+  type WriteOutcome,
 } from '../../store/index.js';
-import type { MainThreadWriteCalls, OpenForWriteRequest, WriteCompletionOptions } from '../main-thread-calls.js';
+import type { MainThreadWriteCalls, OpenForWriteRequest } from '../main-thread-calls.js';
 
-/** The writer of a replica on a worker. It must settle or abandon the replica that it gets, also when it is stopped. */
+/** The writer of a replica on a worker. It must call `endWrite` on the replica that it gets, also when it is stopped. */
 export interface PipelineReplicaWriter extends ActiveReplicaWriter, ReplicaWriteListener {
   /** Called with the opened replica. `stop` may be called earlier. */
   opened(replica: ReplicaInPipeline): void;
@@ -52,8 +56,8 @@ export class ActiveReplicaWrites {
       meta: diskSet.borrow(grant.directory, grant.meta),
       progress: new SharedReplicaLengths(grant.progress),
     };
-    const replica = new ReplicaInPipeline(new ReplicaWriter(diskSet.files, target, client), {
-      end: (completion) => main.call('endWrite', write, completion).finally(() => clients.delete(write)),
+    const replica = new ReplicaInPipeline(new ReplicaWriter(diskSet.files, target, client), target, {
+      endWrite: (outcome) => main.call('endWrite', write, outcome).finally(() => clients.delete(write)),
       failed: (error) => main.notify('writeFailed', write, error),
     });
     client.opened(replica);
@@ -72,48 +76,79 @@ export class ActiveReplicaWrites {
   }
 }
 
+/** How a write is completed. The writer supplies the rest of {@link CompletedWrite}. */
+export type WritePlan = Omit<CompletedWrite, 'digest' | 'isSynced'>;
+
 /** The calls to the main thread about one replica. */
 interface Owner {
-  end(completion: WriteCompletionOptions | null): Promise<void>;
+  endWrite(outcome: WriteOutcome): Promise<void>;
   failed(error: Error): void;
+}
+
+/** This thread's handles of files that the main thread has opened. Closing one leaves its descriptor open. */
+interface BorrowedFiles {
+  readonly data: BlockFile;
+  readonly meta: BlockFile;
 }
 
 /** A replica that this worker writes (ReplicaInPipeline). */
 export class ReplicaInPipeline {
   readonly writer: ReplicaWriter;
+  private readonly borrowed: BorrowedFiles;
   private readonly owner: Owner;
   private ending: Promise<void> | undefined;
 
-  constructor(writer: ReplicaWriter, owner: Owner) {
+  constructor(writer: ReplicaWriter, borrowed: BorrowedFiles, owner: Owner) {
     this.writer = writer;
+    this.borrowed = borrowed;
     this.owner = owner;
   }
 
   /**
-   * Brings a complete replica into its final state. The writer must be closed.
+   * Stops the writer, and returns the replica to the main thread. The first call decides the outcome. A plan that cannot
+   * be carried out throws, after the write was abandoned. With `ABANDONED`, it only waits for the end, and never throws.
    * @param expectedDigest the digest that the whole replica must have
    */
-  async settle(
-    completion: Omit<WriteCompletionOptions, 'digest' | 'isSynced'>,
-    expectedDigest: Uint8Array | undefined,
-  ): Promise<void> {
-    const digest = this.writer.digest();
-    if (expectedDigest !== undefined && digest !== null && Buffer.compare(expectedDigest, digest) !== 0) {
-      throw new Error('the digest of the copy differs from its source');
-    }
-    if (this.ending !== undefined) throw new Error('the replica was taken over');
-    this.ending = this.owner.end({ ...completion, digest, isSynced: this.writer.hasSyncedBytes });
-    await this.ending;
-  }
-
-  /** Returns the replica to the main thread, unless it is settled. The writer must be closed. Never rejects. */
-  async abandon(): Promise<void> {
-    this.ending ??= this.owner.end(null);
-    // The main thread has already handled any disk error.
-    await Promise.allSettled([this.ending]);
+  async endWrite(plan: WritePlan | typeof ABANDONED, expectedDigest?: Uint8Array): Promise<void> {
+    const isFirst = this.ending === undefined;
+    this.ending ??= this.giveBack(plan, expectedDigest);
+    // An error of the disk has already been reported.
+    if (plan.kind === 'abandoned') await Promise.allSettled([this.ending]);
+    else if (isFirst) await this.ending;
+    else throw new Error('the replica was taken over');
   }
 
   diskFailed(error: Error): void {
     this.owner.failed(error);
+  }
+
+  private async giveBack(plan: WritePlan | typeof ABANDONED, expectedDigest?: Uint8Array): Promise<void> {
+    let outcome: WriteOutcome = ABANDONED;
+    try {
+      await this.stopUsingFiles();
+      if (plan.kind !== 'abandoned') outcome = this.outcomeOf(plan, expectedDigest);
+    } finally {
+      await this.owner.endWrite(outcome);
+    }
+  }
+
+  private async stopUsingFiles(): Promise<void> {
+    const { data, meta } = this.borrowed;
+    try {
+      await this.writer
+        .stop()
+        .finally(() => data.close())
+        .finally(() => meta.close());
+    } catch (error) {
+      this.diskFailed(error as Error);
+      throw error;
+    }
+  }
+
+  private outcomeOf(plan: WritePlan, expectedDigest: Uint8Array | undefined): CompletedWrite {
+    const digest = this.writer.digest();
+    if (expectedDigest !== undefined && digest !== null && Buffer.compare(expectedDigest, digest) !== 0)
+      throw new Error('the digest of the copy differs from its source');
+    return { ...plan, digest, isSynced: this.writer.hasSyncedBytes };
   }
 }

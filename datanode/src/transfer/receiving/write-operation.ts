@@ -79,7 +79,7 @@ export async function writeBlock(
       checkWriter,
       isOnlyReplica: acks && request.targets.length === 0 && request.pipelineSize <= 1,
       plan: {
-        ending: stage === Stage.TRANSFER_RBW ? 'rbw' : 'finalize',
+        kind: stage === Stage.TRANSFER_RBW ? 'joined' : 'finalized',
         pinned: service.settings.pinning && acks && (request.pinning ?? false),
       },
       expectedDigest: request.rfsDigest,

@@ -1,6 +1,7 @@
 import { chunkCount } from '@rfs/base/checksum';
 import type { BaseHeaderProto, DatanodeIDProto, RfsMerkleNodesProto, RfsPullProto } from '@rfs/protocol/messages';
 import {
+  ABANDONED,
   BACKGROUND_IO_CLIENT,
   type Block,
   type ChecksumFormat,
@@ -53,7 +54,6 @@ export class ReplicaPull implements PipelineReplicaWriter {
   private readonly trees: ReplicaPullSourceSelector<DatanodeIDProto>;
   private readonly ranges: ReplicaPullSourceSelector<DatanodeIDProto>;
   private copy: ReplicaInPipeline | undefined;
-  private closing: Promise<void> | undefined;
 
   constructor(service: DataTransferDeps, { block, sources, storageType }: RfsPullProto) {
     const nodes = sources.datanodes.map(({ id }) => id);
@@ -91,10 +91,8 @@ export class ReplicaPull implements PipelineReplicaWriter {
         writer.append(bytes, checksumsOf(format, bytes));
         await writer.drained();
       }
-      await this.closeWriter();
       this.stopped.signal.throwIfAborted();
-      const ending = hasSameStamp ? 'repair' : 'finalize';
-      await copy.settle({ ending, confirms: present !== null }, digest);
+      await copy.endWrite({ kind: hasSameStamp ? 'repaired' : 'finalized', confirms: present !== null }, digest);
     } finally {
       this.progress.abandonedSources = this.ranges.leftCount;
       await this.stop();
@@ -118,15 +116,7 @@ export class ReplicaPull implements PipelineReplicaWriter {
   /** Aborts `run`. Resolves when all writes have stopped. */
   async stop(): Promise<void> {
     this.stopped.abort(new Error('the pull was stopped'));
-    const { copy } = this;
-    // An error in closing is reported by `run`.
-    await Promise.allSettled([this.closeWriter()]);
-    await copy?.abandon();
-  }
-
-  private async closeWriter(): Promise<void> {
-    this.closing ??= this.copy?.writer.close();
-    await this.closing;
+    await this.copy?.endWrite(ABANDONED);
   }
 
   /** If the two datanodes have recorded different digests, it is unknown whose replica is the wrong one. */

@@ -3,11 +3,12 @@ import { FailureError } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { deduplicateReplica, setReplicaCompression } from '@rfs/datanode/compress-dedup';
 import {
+  ABANDONED,
   ChecksumType,
   checksumsOf,
   createRbw,
+  endWrite,
   type FileSystem,
-  finalizeReplica,
   invalidateReplica,
   isMediaError,
   openReplicaForAppend,
@@ -16,8 +17,8 @@ import {
   type ReplicaWriteClient,
   ReplicaWriter,
   restoreReplicasFromTrash,
-  type UnfinalizedReplica,
   type WritableReplica,
+  type WriteOutcome,
 } from '@rfs/datanode/store';
 import { RfsCodecProto } from '@rfs/protocol/messages';
 import { assertInvariant } from '../world/invariant.js';
@@ -88,16 +89,13 @@ export class VolumeSimWorkload {
     else await openReplicaForAppend(store, block, stamp, old.lengthBytes, pipeline);
     // A packet that begins within a chunk ends with it.
     const room = FORMAT.bytesPerChecksum - ((old?.lengthBytes ?? 0) % FORMAT.bytesPerChecksum);
-    const { replica, writer } = await pipeline.write(
+    const { writer } = await pipeline.write(
       old === null && this.random.below(3) > 0
         ? COMMON
         : this.random.bytes(1 + this.random.below(old === null ? 2000 : room)),
     );
-    await pipeline.stop();
-    if (this.random.below(5) > 0)
-      await store.serialized(blockId, (locked) =>
-        finalizeReplica(locked, replica, { digest: writer.digest(), isSynced: false }),
-      );
+    const isFinished = this.random.below(5) > 0;
+    await pipeline.endWrite(isFinished ? { kind: 'finalized', digest: writer.digest(), isSynced: false } : ABANDONED);
   }
 }
 
@@ -112,8 +110,7 @@ async function trashAndRestore(store: ReplicaStore, old: ReplicaView): Promise<v
   assertInvariant(isBack, 'trash', () => `block ${old.blockId} has not come back`);
 }
 
-interface Written {
-  readonly replica: UnfinalizedReplica;
+interface Written extends WritableReplica {
   readonly writer: ReplicaWriter;
 }
 
@@ -126,9 +123,9 @@ class Pipeline implements ReplicaWriteClient {
     this.files = files;
   }
 
-  opened({ replica, files }: WritableReplica): void {
+  opened({ store, replica, files }: WritableReplica): void {
     const target = { ...files, progress: replica.progress, directory: replica.volume.directories.rbw };
-    this.open = { replica, writer: new ReplicaWriter(this.files, target, this) };
+    this.open = { store, replica, files, writer: new ReplicaWriter(this.files, target, this) };
   }
 
   written(lengthBytes: number): void {
@@ -150,8 +147,12 @@ class Pipeline implements ReplicaWriteClient {
     });
   }
 
-  async stop(): Promise<void> {
-    await this.open.writer.close();
-    this.open.replica.leave();
+  stop(): Promise<void> {
+    return this.endWrite(ABANDONED);
+  }
+
+  async endWrite(outcome: WriteOutcome): Promise<void> {
+    await this.open.writer.stop();
+    await endWrite(this.open, outcome);
   }
 }
