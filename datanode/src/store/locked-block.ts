@@ -97,6 +97,7 @@ export class LockedBlockOf<Store extends LockingStore> {
   /** Registers an open replica: one that is no longer finalized, is no longer a copy, or is being recovered. */
   keepOpen(replica: UnfinalizedReplica): void {
     this.assertCovers(replica);
+    assert(replica.state !== 'FINALIZED', 'a finalized replica is registered as open');
     dropFinalized(this.store, this.tables, replica.blockId);
     this.tables.open.add(replica);
   }
@@ -104,8 +105,8 @@ export class LockedBlockOf<Store extends LockingStore> {
   /** Registers an open replica as finalized. Its files are already in place. */
   keepFinalized(replica: UnfinalizedReplica): void {
     this.assertCovers(replica);
+    replica.finalize();
     this.tables.open.drop(replica);
-    replica.leave();
     this.addFinalized(replica.volume, replica.generationStamp, replica.onDiskBytes);
   }
 

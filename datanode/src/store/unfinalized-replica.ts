@@ -1,4 +1,4 @@
-import { assert } from '@rfs/base/assert';
+import { AssertionFailure, assert } from '@rfs/base/assert';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { idToText } from '@rfs/base/ids';
 import type { BlockFile, FileOperation } from './disk/file-system.js';
@@ -14,6 +14,21 @@ const MAX_RESERVED_BYTES = 512 * 1024 * 1024;
 /** HDFS's replica states (HdfsServerConstants.ReplicaState). */
 export type ReplicaState = 'FINALIZED' | 'RBW' | 'RWR' | 'RUR' | 'TEMPORARY';
 
+type ContentState = Exclude<ReplicaState, 'RUR'>;
+
+/** The states that can follow each state. A replica in any state can also be removed. */
+const TRANSITIONS: Readonly<Record<ReplicaState, readonly ReplicaState[]>> = {
+  // A complete copy joins a pipeline, or is finalized.
+  TEMPORARY: ['RBW', 'FINALIZED'],
+  RBW: ['RUR', 'FINALIZED'],
+  // A replica from before a restart rejoins its pipeline, is recovered, or turns out to be complete.
+  RWR: ['RBW', 'RUR', 'FINALIZED'],
+  // A newer recovery replaces an older one.
+  RUR: ['RUR', 'FINALIZED'],
+  // An append, or a recovery or truncation.
+  FINALIZED: ['RBW', 'RUR'],
+};
+
 /** The writer of a replica. */
 export interface ActiveReplicaWriter {
   /** The user on whose behalf the replica is written; undefined for a daemon, or without block tokens. */
@@ -23,9 +38,9 @@ export interface ActiveReplicaWriter {
 }
 
 /**
- * A replica that is not finalized: it is being written, copied or recovered, or was left by a crash. Its methods
- * assert these invariants:
- * - The transitions are TEMPORARY or RWR → RBW; RBW, RWR or FINALIZED → RUR; and any state → FINALIZED.
+ * A replica that is not finalized: it is being written, copied or recovered, or was left by a crash. It is
+ * FINALIZED only before the store registers it and after the store has dropped it. Its methods assert these invariants:
+ * - The state changes only by {@link TRANSITIONS}.
  * - Only RBW and TEMPORARY have a writer, and only one. Files are open only while there is a writer.
  * - The generation stamp and the recovery id only grow.
  */
@@ -33,9 +48,6 @@ export class UnfinalizedReplica {
   readonly blockId: BlockId;
   readonly volume: Volume;
   generationStamp: GenerationStamp;
-  state: Exclude<ReplicaState, 'FINALIZED'>;
-  /** During a recovery: the state before it, which decides where the files are. */
-  recoveredFrom: Exclude<ReplicaState, 'RUR'> = 'RBW';
   /** During a recovery: the generation stamp that the replica will get. */
   recoveryId = 0;
   /** The space reserved on the volume for data not yet written. */
@@ -50,6 +62,8 @@ export class UnfinalizedReplica {
    */
   isHalfMoved = false;
   readonly progress = new SharedReplicaLengths();
+  private current: ReplicaState;
+  private content: ContentState;
   /** The files that are open for the writer. Only the steps of {@link closeSteps} close them. */
   private openFiles: readonly BlockFile[] = [];
   /** The length that is currently accounted for in the volume's used space. */
@@ -59,12 +73,17 @@ export class UnfinalizedReplica {
     blockId: BlockId,
     generationStamp: GenerationStamp,
     volume: Volume,
-    state: Exclude<ReplicaState, 'FINALIZED'>,
+    state: ContentState,
   ) {
     this.blockId = blockId;
     this.generationStamp = generationStamp;
     this.volume = volume;
-    this.state = state;
+    this.current = state;
+    this.content = state;
+  }
+
+  get state(): ReplicaState {
+    return this.current;
   }
 
   get receivedBytes(): number {
@@ -79,9 +98,9 @@ export class UnfinalizedReplica {
     return this.progress.ackedBytes;
   }
 
-  /** The state of the content. During a recovery this is the state before it. */
-  get contentState(): Exclude<ReplicaState, 'RUR'> {
-    return this.state === 'RUR' ? this.recoveredFrom : this.state;
+  /** The state of the content. During a recovery this is the state before it, which decides where the files are. */
+  get contentState(): ContentState {
+    return this.content;
   }
 
   /**
@@ -101,7 +120,7 @@ export class UnfinalizedReplica {
     }
   }
 
-  /** The directory of the files; null for a finalized replica under recovery, because the volume knows its directory. */
+  /** The directory of the files; null for a finalized replica, because the volume knows its directory. */
   get directory(): string | null {
     const kind = this.contentState;
     if (kind === 'FINALIZED') return null;
@@ -111,7 +130,7 @@ export class UnfinalizedReplica {
   /** Converts a completely copied TEMPORARY replica to RBW, so that it can join a pipeline. */
   convertToRbw(): void {
     assert(this.state === 'TEMPORARY', `${this} is converted to RBW, but is no copy`);
-    this.state = 'RBW';
+    this.enter('RBW');
     this.countSpace();
     this.setLength(this.onDiskBytes);
   }
@@ -119,19 +138,32 @@ export class UnfinalizedReplica {
   /** Takes a replica from before a restart back into its pipeline. It must have all acknowledged bytes. */
   rejoin(): void {
     assert(this.state === 'RWR', `${this} rejoins a pipeline that it has not left`);
-    this.state = 'RBW';
+    this.enter('RBW');
     this.hasAllAcked = true;
   }
 
-  /** Reserves the replica for a recovery, or for a newer one. `from` is the replica's current state. */
-  beginRecovery(from: ReplicaState, recoveryId: number): void {
-    assert(from !== 'TEMPORARY' && this.owner === null, `${this} is recovered while it is written or copied`);
+  /** Records that the files of a finalized replica are now in `rbw`. A recovery that has moved them continues. */
+  reopen(isHalfMoved: boolean): void {
+    assert(this.content === 'FINALIZED', `${this} is reopened, but was not finalized`);
+    this.enter(this.current === 'RUR' ? 'RUR' : 'RBW', 'RBW');
+    this.isHalfMoved = isHalfMoved;
+  }
+
+  /** Records that both files are now in `finalized`. */
+  finalize(): void {
+    this.leave();
+    this.enter('FINALIZED');
+    this.isHalfMoved = false;
+  }
+
+  /** Reserves the replica for a recovery, or for a newer one. */
+  beginRecovery(recoveryId: number): void {
+    assert(this.owner === null, `${this} is recovered while it is written`);
     assert(
       recoveryId > this.generationStamp && recoveryId > this.recoveryId,
       `${this} is reserved for the old recovery ${recoveryId}`,
     );
-    if (from !== 'RUR') this.recoveredFrom = from;
-    this.state = 'RUR';
+    this.enter('RUR');
     this.recoveryId = recoveryId;
   }
 
@@ -147,7 +179,7 @@ export class UnfinalizedReplica {
    */
   take(owner: ActiveReplicaWriter, openFiles: readonly BlockFile[], expectedBytes: number): void {
     assert(this.owner === null, 'a replica gets a second writer');
-    assert(this.state === 'RBW' || this.state === 'TEMPORARY', `${this} gets a writer`);
+    assert(this.state === 'RBW' || this.state === 'TEMPORARY', `a replica that is ${this.state} gets a writer`);
     this.leave();
     this.owner = owner;
     this.openFiles = openFiles;
@@ -203,6 +235,13 @@ export class UnfinalizedReplica {
     this.progress.reset(lengthBytes, lengthBytes);
   }
 
+  /** The only place that changes the state. */
+  private enter(state: ReplicaState, content: ContentState = state === 'RUR' ? this.content : state): void {
+    if (!TRANSITIONS[this.current].includes(state)) throw new AssertionFailure(`${this} cannot become ${state}`);
+    this.current = state;
+    this.content = content;
+  }
+
   private claim(bytes: number): void {
     this.claimedBytes += bytes;
     this.volume.claimedBytes += bytes;
@@ -256,6 +295,6 @@ export function halfMovedReplicaPaths(
 }
 
 /** The state of a replica before any running or abandoned recovery. Replicas that are not open are finalized. */
-export function stateBeforeRecovery(open: UnfinalizedReplica | undefined): UnfinalizedReplica['contentState'] {
+export function stateBeforeRecovery(open: UnfinalizedReplica | undefined): ContentState {
   return open?.contentState ?? 'FINALIZED';
 }

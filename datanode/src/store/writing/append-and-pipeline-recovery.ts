@@ -9,7 +9,7 @@ import { ChecksumType } from '../disk/meta-header.js';
 import { closeReplicaFiles } from '../replica-files.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
-import { UnfinalizedReplica } from '../unfinalized-replica.js';
+import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
 import { syncReplica } from './fsync.js';
 import { breakHardLinks, unshareDataFile } from './hard-links.js';
@@ -18,6 +18,7 @@ import {
   assignReplicaWriter,
   openWritableFiles,
   type ReplicaWriteClient,
+  replicaToReopen,
   requireReplica,
   type WritableReplica,
 } from './open-for-write.js';
@@ -200,8 +201,7 @@ async function reopen(
 ): Promise<WritableReplica> {
   const { store } = locked;
   const { files } = store;
-  const replica = new UnfinalizedReplica(view.blockId, view.generationStamp, view.volume, 'RBW');
-  replica.setLength(view.lengthBytes);
+  const replica = replicaToReopen(view);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
   if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareDataFile(locked, replica, from.data);
   await breakHardLinks(files, replica, from);

@@ -1,3 +1,4 @@
+import { replicaToReopen } from './open-for-write.js';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
@@ -11,7 +12,7 @@ import { type ReplicaState, UnfinalizedReplica } from '../unfinalized-replica.js
 import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, truncateUnfinalizedReplica } from './append-and-pipeline-recovery.js';
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
-import { installReplicaCopy, moveToRbw } from './move-replica-files.js';
+import { installReplicaCopy, moveToRbw, requireHealthyVolume } from './move-replica-files.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
 export interface ReplicaRecoveryInfo {
@@ -46,19 +47,19 @@ export function initReplicaRecovery(
         `THIS IS NOT SUPPOSED TO HAPPEN: replica.getGenerationStamp() >= recoveryId = ${recoveryId}, ${text}`,
       );
     }
-    const wasFinalized = (store.openReplica(block.blockId)?.recoveredFrom ?? view.state) === 'FINALIZED';
-    const isDoubtful = wasFinalized && (await mayHaveLostItsEnd(store, view, block));
-    const open = store.openReplica(block.blockId) ?? finalizedForRecovery(store, block.blockId);
+    const open = store.openReplica(block.blockId) ?? replicaToReopen(view);
+    const isDoubtful = open.contentState === 'FINALIZED' && (await mayHaveLostItsEnd(store, view, block));
+    requireHealthyVolume(view.volume);
     if (open.state === 'RUR' && open.recoveryId >= recoveryId) {
       throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
     }
-    open.beginRecovery(view.state, recoveryId);
+    open.beginRecovery(recoveryId);
     locked.keepOpen(open);
     return {
       blockId: open.blockId,
       generationStamp: open.generationStamp,
       lengthBytes: open.onDiskBytes,
-      originalState: isDoubtful ? 'RWR' : open.recoveredFrom,
+      originalState: isDoubtful ? 'RWR' : open.contentState,
     };
   });
   return store.unlessStalled(block.blockId, reserving);
@@ -113,7 +114,7 @@ export function updateReplicaUnderRecovery(
       const copy = (target: LockedBlock) => installPrefix(target, replica, recoveryId, newBytes);
       if (isShortened) await store.serialized(newBlockId, copy);
       await finalizeRecovered(locked, replica);
-    } else if (isShortened && replica.recoveredFrom === 'FINALIZED') {
+    } else if (isShortened && replica.contentState === 'FINALIZED') {
       await shortenFinalized(locked, replica, recoveryId, newBytes);
     } else await recoverInPlace(locked, replica, recoveryId, newBytes);
     return replica.volume;
@@ -128,7 +129,7 @@ async function recoverInPlace(
   lengthBytes: number,
 ): Promise<void> {
   await bumpGenerationStamp(locked, replica, stamp);
-  if (replica.recoveredFrom !== 'FINALIZED') await truncateUnfinalizedReplica(locked, replica, lengthBytes);
+  if (replica.contentState !== 'FINALIZED') await truncateUnfinalizedReplica(locked, replica, lengthBytes);
   await finalizeRecovered(locked, replica);
 }
 
@@ -160,14 +161,6 @@ async function chunkEnd({ files }: ReplicaStore, replica: UnfinalizedReplica, le
   const { meta } = await replica.paths();
   const { bytesPerChecksum } = await withOpenFile(files, meta, 'read', (file) => readChecksumFormat(file, meta));
   return Math.min(replica.onDiskBytes, Math.ceil(lengthBytes / bytesPerChecksum) * bytesPerChecksum);
-}
-
-/** Creates an `UnfinalizedReplica` for a finalized replica, without moving its files. */
-function finalizedForRecovery(store: ReplicaStore, blockId: BlockId): UnfinalizedReplica {
-  const view = store.view(blockId)!;
-  const replica = new UnfinalizedReplica(blockId, view.generationStamp, view.volume, 'RBW');
-  replica.setLength(view.lengthBytes);
-  return replica;
 }
 
 /** Stores the first `lengthBytes` of `source` as a finalized replica of the locked block, in place of an older one. */

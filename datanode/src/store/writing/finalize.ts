@@ -4,7 +4,7 @@ import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { syncReplica } from './fsync.js';
-import { installReplicaCopy, moveToFinalized } from './move-replica-files.js';
+import { installReplicaCopy, moveToFinalized, requireHealthyVolume } from './move-replica-files.js';
 
 /** The information that a replica's writer supplies for finalization. */
 export interface FinalizeOptions {
@@ -29,6 +29,7 @@ export async function finalizeReplica(
     return reportFinalizedReplica(locked, store.view(blockId)!, digest, deleteHint);
   }
   if (replica.directory !== null) await moveToFinalized(locked, replica);
+  requireHealthyVolume(volume);
   locked.keepFinalized(replica);
   if (isSynced) await volume.syncFinalized(blockId);
   const { lengthBytes } = store.view(blockId)!;

@@ -59,8 +59,8 @@ export async function moveToRbw(
   const from = store.pathsAt(volume, blockId, generationStamp);
   const to = replicaPaths(volume.directories.rbw, blockId, newStamp);
   const register = (isHalfMoved: boolean): void => {
-    replica.isHalfMoved = isHalfMoved;
-    replica.recoveredFrom = 'RBW';
+    requireHealthyVolume(volume);
+    replica.reopen(isHalfMoved);
     locked.keepOpen(replica);
   };
   try {
@@ -136,7 +136,7 @@ export async function installReplicaCopy(
   }
 }
 
-/** Throws if the volume has failed. A replica on a failed volume must not cause another replica to be deleted. */
+/** Throws if the volume has failed. A replica on it must not be registered again, or cause another to be deleted. */
 export function requireHealthyVolume({ directory, failure }: Volume): void {
   if (failure !== null) throw refusalError('IOException', `The volume ${directory} has failed: ${failure.message}`);
 }

@@ -6,7 +6,7 @@ import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
-import type { ActiveReplicaWriter, UnfinalizedReplica } from '../unfinalized-replica.js';
+import { type ActiveReplicaWriter, UnfinalizedReplica } from '../unfinalized-replica.js';
 
 /** The future writer of a replica. It is stopped when another operation needs the replica. */
 export interface ReplicaWriteClient extends ActiveReplicaWriter {
@@ -58,6 +58,13 @@ export function assignReplicaWriter(
   replica.take(user, [files.data, files.meta], expectedBytes);
   user.opened(opened);
   return opened;
+}
+
+/** Creates the object for a finalized replica that is about to be appended to or recovered. */
+export function replicaToReopen({ blockId, generationStamp, volume, lengthBytes }: ReplicaView): UnfinalizedReplica {
+  const replica = new UnfinalizedReplica(blockId, generationStamp, volume, 'FINALIZED');
+  replica.setLength(lengthBytes);
+  return replica;
 }
 
 /** The replica of the block. Throws ReplicaNotFoundException when there is none. */

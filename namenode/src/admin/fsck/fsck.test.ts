@@ -392,7 +392,7 @@ test('a block that is only on unverified storages is not healthy', () => {
   const { datanodes } = fsckHarness.cluster.blocks;
   for (const uuid of ['dn0', 'dn1']) {
     assert.match(fsckHarness.request('path=/d'), /is HEALTHY$/);
-    datanodes.get(uuid)!.storages[0]!.isUnverified = true;
+    datanodes.get(uuid)!.storages[0]!.record('unverifiedReport');
   }
   const text = fsckHarness.request('path=/d&explain=1');
   assert.match(text, /All its replicas are on datanodes that are still verifying.*are not verified yet.*is STALE$/s);

@@ -139,7 +139,7 @@ export class DatanodeManager {
       datanode.cache.report([]);
       datanode.cache.dropCommands();
       // Files may have disappeared while the datanode was stopped.
-      for (const storage of datanode.storages) storage.expectReport();
+      for (const storage of datanode.storages) this.deps.table.record(storage, 'reset');
       this.dead.delete(datanode);
       datanode.alive = true;
       this.refreshStorages(datanode);
@@ -314,8 +314,8 @@ export class DatanodeManager {
     for (const { alive, heartbeatSinceRegistration, storages } of this.byUuid.values()) {
       if (!alive) continue;
       if (!heartbeatSinceRegistration) return false;
-      for (const { health, reportCount, isUnverified } of storages)
-        if (health !== 'FAILED' && reportCount === 0 && !isUnverified) return false;
+      for (const { health, trust } of storages)
+        if (health !== 'FAILED' && trust === 'awaited') return false;
     }
     return true;
   }
@@ -328,7 +328,7 @@ export class DatanodeManager {
     for (const datanode of this.byUuid.values()) {
       for (const storage of datanode.storages) {
         storage.heartbeatSinceTakeover = false;
-        this.deps.table.setStale(storage, true);
+        this.deps.table.record(storage, 'doubt');
       }
     }
   }

@@ -1,3 +1,5 @@
+import { assert } from '@rfs/base/assert';
+import { REPORT_TRANSITIONS, type ReportEvent, type ReportTrust } from './report-trust.js';
 import { intendedHost, parseAuthority } from '@rfs/base/address';
 import type { BlockId, InodeId } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
@@ -228,7 +230,7 @@ export class Datanode {
    */
   expediteReport(): void {
     if (this.registration.release !== undefined) return;
-    this.mustRegister ||= this.storages.some((each) => each.contentsStale && each.reportCount > 0);
+    this.mustRegister ||= this.storages.some((each) => each.trust === 'stale');
   }
 
   /** True when it is time for the full report that has the replicas of unknown blocks deleted. */
@@ -320,22 +322,10 @@ export class DatanodeStorageInfo {
   nonDfsUsedBytes = 0;
   /** True if the storage may have intact replicas that its datanode could not load, and does not report. */
   hasSkippedReplicas = false;
-  /** The number of verified full reports since the datanode registered (DatanodeStorageInfo.blockReportCount). */
-  reportCount = 0;
-  /**
-   * True if the last full report came from a saved replica map that the datanode has not yet compared with the disk.
-   * Clients read these replicas, but the contents of the storage stay stale.
-   */
-  isUnverified = false;
   /** True if the storage has sent a full report, possibly before the last registration. */
   hasReported = false;
   /** True if the last full report had replicas of unknown blocks, and came too early to have them deleted. */
   hasUnknownReplicas = false;
-  /**
-   * True if replicas may have been removed or changed without a report: until the first verified full report after the
-   * datanode has registered, and after this node has become the leader.
-   */
-  contentsStale = true;
   /**
    * True if a heartbeat has arrived since this node became the leader. An earlier report may predate the change of
    * leader.
@@ -356,6 +346,7 @@ export class DatanodeStorageInfo {
    * these blocks are outdated.
    */
   deletedSinceMark: Set<number> | undefined = undefined;
+  private reportTrust: ReportTrust = 'awaited';
 
   constructor(datanode: Datanode, id: string, type: StorageType, index: number) {
     this.datanode = datanode;
@@ -369,17 +360,35 @@ export class DatanodeStorageInfo {
     return this.type === type && this.health === 'NORMAL' && this.remainingBytes >= bytes;
   }
 
-  /** Stops trusting the full reports so far. The replicas stay. */
-  expectReport(): void {
-    this.reportCount = 0;
-    this.isUnverified = false;
-    this.contentsStale = true;
+  get trust(): ReportTrust {
+    return this.reportTrust;
+  }
+
+  /** True if replicas may have been removed or changed without a report (DatanodeStorageInfo.blockContentsStale). */
+  get contentsStale(): boolean {
+    return this.reportTrust !== 'current';
+  }
+
+  get isUnverified(): boolean {
+    return this.reportTrust === 'unverified';
+  }
+
+  /** True after a verified full report since the datanode registered (DatanodeStorageInfo.blockReportCount). */
+  get hasVerifiedReport(): boolean {
+    return this.reportTrust === 'stale' || this.reportTrust === 'current';
+  }
+
+  /** The only place that changes `trust`. Use `StorageTable.record`, which also updates the storage's bits. */
+  record(event: ReportEvent): void {
+    assert(event === 'reset' || event === 'doubt' || this.hasReported, 'a storage is trusted without a report');
+    assert(event !== 'freshReport' || this.heartbeatSinceTakeover, 'a report is fresh before the first heartbeat');
+    this.reportTrust = REPORT_TRANSITIONS[this.reportTrust][event];
   }
 
   /** Resets the storage to no replicas, under a new index. */
   renumber(index: number): void {
     this.index = index;
-    this.expectReport();
+    this.record('reset');
     this.replicaCount = 0;
     this.epoch = 0;
     this.epochCounts.fill(0);

@@ -1,3 +1,4 @@
+import type { ReportEvent } from './report-trust.js';
 import { assert } from '@rfs/base/assert';
 import type { Datanode, DatanodeStorageInfo } from './datanode.js';
 
@@ -77,9 +78,9 @@ export class StorageTable {
     return this.storages[storage.index] === storage;
   }
 
-  /** Sets whether the storage's contents may have changed since its last full report. */
-  setStale(storage: DatanodeStorageInfo, isStale: boolean): void {
-    storage.contentsStale = isStale;
+  /** Changes how far the storage's reports are trusted. */
+  record(storage: DatanodeStorageInfo, event: ReportEvent): void {
+    storage.record(event);
     this.refresh(storage);
   }
 

@@ -61,7 +61,7 @@ export class BlockLossEvidence {
     if (storage.datanode.adminState === 'IN_MAINTENANCE') return 'maintenance';
     if (storage.hasSkippedReplicas) return 'incomplete';
     if (storage.isUnverified) return 'unverified';
-    return storage.reportCount === 0 || storage.contentsStale ? 'unreported' : 'reported';
+    return storage.contentsStale ? 'unreported' : 'reported';
   }
 
   /** True for a complete block with a good replica, or with enough good internal blocks to decode it. */

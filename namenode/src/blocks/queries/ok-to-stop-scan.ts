@@ -31,7 +31,7 @@ export function scanBlocksUnreadableIfStopped(
     if (storage === undefined) return;
     if (stopping.has(storage.datanode)) leaving |= 1 << blockIndex;
     else if (!willStay(deps, storage.datanode)) return;
-    else if (storage.reportCount > 0) staying |= 1 << blockIndex;
+    else if (storage.hasVerifiedReport) staying |= 1 << blockIndex;
     else unconfirmed |= 1 << blockIndex;
   };
   const fallsBelow = (needed: number, lost: number): boolean =>

@@ -235,7 +235,7 @@ export class DatanodeAdminManager {
     if (this.deps.sweeper.active) return false;
     const { lowRedundancyBlocks, missingBlocks, pendingReconstructionBlocks } = this.deps.repairs.stats();
     if (!datanode.alive) return lowRedundancyBlocks + missingBlocks + pendingReconstructionBlocks === 0;
-    return datanode.storages.length > 0 && datanode.storages.every((storage) => storage.reportCount > 0);
+    return datanode.storages.length > 0 && datanode.storages.every((storage) => storage.hasVerifiedReport);
   }
 
   /** Checks one block of the pass. Returns its cost in the budget. */

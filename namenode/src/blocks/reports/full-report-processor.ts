@@ -251,7 +251,7 @@ export class FullReportProcessor {
     const { map, replicas, status, future, reportProcessor, stamps: issued } = this.deps;
     const slot = this.slots[at] as number;
     if (!storage.hasReported) future.check(id, stamp, lengthBytes);
-    if (slot < 0 && status.leader && (storage.reportCount === 0 || !status.populating) && !issued.isUnissued(stamp)) {
+    if (slot < 0 && status.leader && (!storage.hasVerifiedReport || !status.populating) && !issued.isUnissued(stamp)) {
       storage.hasUnknownReplicas ||= issued.isOwn(stamp);
       return;
     }
@@ -335,13 +335,8 @@ export class FullReportProcessor {
     storage.hasReported = true;
     storage.datanode.lastReportMs = status.nowMs;
     if (job.registration === storage.datanode.registration) {
-      if (job.isUnverified) storage.expectReport();
-      else {
-        storage.reportCount++;
-        if (job.fresh) map.table.setStale(storage, false);
-      }
-      storage.isUnverified = job.isUnverified;
-      map.table.refresh(storage);
+      const verified = job.fresh ? 'freshReport' : 'earlyReport';
+      map.table.record(storage, job.isUnverified ? 'unverifiedReport' : verified);
     }
     this.finish(job, undefined);
   }

@@ -514,7 +514,7 @@ export class ReplicaReportProcessor {
     if (stamps.isOwn(stamp)) this.raiseHighest(id, stamp);
     const message = { id, storage, storageIndex: storage.index, stamp, lengthBytes, state, fingerprint };
     if (messages.add(message)) return;
-    map.table.setStale(storage, true);
+    map.table.record(storage, 'doubt');
   }
 
   private raiseHighest(id: BlockId, stamp: GenerationStamp): void {

@@ -60,8 +60,8 @@ export const DATA_PATH_BUGS: Readonly<Record<string, readonly SourcePatch[]>> = 
     {
       module: STORE_RECOVERY,
       after: '"RWR" : ',
-      right: 'open.recoveredFrom',
-      wrong: 'open.recoveredFrom === "RWR" && open.hasAllAcked ? "RBW" : open.recoveredFrom',
+      right: 'open.contentState',
+      wrong: 'open.contentState === "RWR" && open.hasAllAcked ? "RBW" : open.contentState',
     },
   ],
   'a recovered replica is not synced': [
