@@ -1,4 +1,5 @@
 import type { Clock, Random } from '@rfs/base/env';
+import { idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { RecoveringBlockProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
@@ -147,6 +148,8 @@ export class BlockPool {
           events.deleted(blockId, generationStamp, volume);
         },
         reportAgain: (view) => events.reportAgain(view),
+        assertionFailed: (blockId, error) =>
+          log.error('an operation on a replica has met a bug; report it', { block: idToText(blockId), error }),
         fileSkipped: (path, error) => log.warn('a file that cannot be used was skipped', { path, error }),
         volumeFailed: (volume, volumes) => volumeFailed(volume, volumes, events, options),
       },

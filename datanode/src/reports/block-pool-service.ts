@@ -122,7 +122,9 @@ export interface BlockPoolActor {
  * The namespace that a datanode serves, with all its namenodes (BPOfferService). A replica is reported to all namenodes
  * of the nameservice that owns it. Commands are accepted only from the active namenode of each nameservice.
  */
-export class BlockPoolService implements Omit<ReplicaChangeListener, 'volumeFailed' | 'fileSkipped'> {
+export class BlockPoolService
+  implements Omit<ReplicaChangeListener, 'volumeFailed' | 'fileSkipped' | 'assertionFailed'>
+{
   readonly owners = new ReplicaNameserviceTracker((id) => (this.opened?.view(id) ?? null) !== null);
   private readonly options: BlockPoolServiceOptions;
   private actors: readonly BlockPoolActor[] = [];

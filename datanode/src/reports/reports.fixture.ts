@@ -82,6 +82,7 @@ export class ReportingFixture {
             digestComputed: (...event) => this.service.digestComputed(...event),
             deleted: (...event) => this.service.deleted(...event),
             reportAgain: (view) => this.service.reportAgain(view),
+            assertionFailed: (_, error) => this.fatal.push(error),
             fileSkipped: (_, error) => this.fatal.push(error),
             volumeFailed: () => undefined,
           },

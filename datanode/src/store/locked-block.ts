@@ -110,10 +110,12 @@ export class LockedBlockOf<Store extends LockingStore> {
     this.addFinalized(replica.volume, replica.generationStamp, replica.onDiskBytes);
   }
 
-  /** Removes an open replica or a copy from memory, and its files from disk. */
+  /** Removes a copy or a replica without acknowledged bytes from memory, and its files from disk. */
   async discard(replica: UnfinalizedReplica): Promise<void> {
     this.assertCovers(replica);
-    assert(replica.contentState !== 'FINALIZED', `${replica} is discarded, but was finalized`);
+    assert(replica.owner === null, `${replica} is discarded while it is written`);
+    const isWorthless = replica.state === 'TEMPORARY' || (replica.state !== 'RUR' && replica.ackedBytes === 0);
+    assert(isWorthless, `${replica} is discarded, but a client or a recovery may rely on it`);
     replica.leave();
     const paths = await replica.paths();
     this.tables.open.drop(replica);
@@ -121,10 +123,15 @@ export class LockedBlockOf<Store extends LockingStore> {
     await this.store.removeFiles(paths);
   }
 
-  /** Removes a replica from memory. Its files stay. */
+  /** Removes a replica from memory, which precedes each deletion of its files. It must have no writer. */
   forget(view: ReplicaView): void {
     this.assertCovers(view);
     const open = this.tables.open.get(view.blockId);
+    // A replica may have disappeared with its volume since it was looked up, but no other can have replaced it.
+    const now = this.store.view(view.blockId) ?? view;
+    const isSame = now.generationStamp === view.generationStamp && now.volume === view.volume;
+    if (!isSame || (open !== undefined && open.owner !== null))
+      throw new AssertionFailure(`the replica of block ${view.blockId} is removed, but has changed or is written`);
     if (open !== undefined) {
       open.leave();
       this.tables.open.drop(open);

@@ -1,4 +1,4 @@
-import { assert } from '@rfs/base/assert';
+import { AssertionFailure, assert } from '@rfs/base/assert';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
@@ -39,6 +39,8 @@ export interface ReplicaChangeListener {
   reportAgain(view: ReplicaView): void;
   /** A file or directory could not be used and was left unchanged. Its volume remains in use. */
   fileSkipped(path: string, error: Error): void;
+  /** An operation on a block has met a bug of this program, and has failed. Other operations continue. */
+  assertionFailed(blockId: BlockId, error: Error): void;
   /**
    * A volume and all its replicas are lost.
    * @param volumes all volumes of the datanode, also those that failed earlier
@@ -213,6 +215,9 @@ export class ReplicaStore {
       const locked = new LockedBlockOf(this, this.tables, blockId);
       try {
         return await action(locked);
+      } catch (error) {
+        if (error instanceof AssertionFailure) this.events.assertionFailed(blockId, error);
+        throw error;
       } finally {
         locked.expire();
       }

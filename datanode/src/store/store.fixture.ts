@@ -100,6 +100,7 @@ export class ReplicaStoreFixture {
           },
           deleted: (blockId) => this.events.push(`deleted ${blockId}`),
           reportAgain: ({ blockId, generationStamp }) => this.events.push(`mistaken ${blockId}_${generationStamp}`),
+          assertionFailed: (blockId) => this.events.push(`bug ${blockId}`),
           fileSkipped: (path) => this.events.push(`skipped ${basename(path)}`),
           volumeFailed: (volume) => this.events.push(`failed ${volume.index}`),
         },

@@ -38,7 +38,9 @@ test('stamps and recovery ids only grow, and a second recovery keeps the state b
   assert.deepEqual([replica.state, replica.contentState], ['RUR', 'RWR']);
 });
 
-test('no byte is written or acknowledged before it was received', () => {
+test('no byte is written before it was received, or acknowledged before it was written', () => {
   assert.throws(() => replicaIn('RBW').progress.advance(11), AssertionFailure);
-  assert.throws(() => replicaIn('RBW').progress.acknowledge(11), AssertionFailure);
+  const { progress } = replicaIn('RBW');
+  progress.receive(11);
+  assert.throws(() => progress.acknowledge(11), AssertionFailure);
 });

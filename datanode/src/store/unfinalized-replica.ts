@@ -69,12 +69,7 @@ export class UnfinalizedReplica {
   /** The length that is currently accounted for in the volume's used space. */
   private countedBytes = 0;
 
-  constructor(
-    blockId: BlockId,
-    generationStamp: GenerationStamp,
-    volume: Volume,
-    state: ContentState,
-  ) {
+  constructor(blockId: BlockId, generationStamp: GenerationStamp, volume: Volume, state: ContentState) {
     this.blockId = blockId;
     this.generationStamp = generationStamp;
     this.volume = volume;

@@ -169,6 +169,9 @@ export class TransferTestDatanode {
         },
         deleted: () => undefined,
         reportAgain: () => undefined,
+        assertionFailed: (_, error) => {
+          throw error;
+        },
         fileSkipped: (_, error) => {
           throw error;
         },

@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import { FailureError } from '@rfs/base/failure';
 import { type GenerationStamp, idToText } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
@@ -168,6 +169,13 @@ export async function truncateUnfinalizedReplica(
   lengthBytes: number,
 ): Promise<AppendChecksumState> {
   const { store } = locked;
+  locked.assertCovers(replica);
+  const what = `${replica} is cut to ${lengthBytes} bytes`;
+  assert(replica.owner === null, `${what} while it is written`);
+  assert(replica.contentState !== 'FINALIZED', `${what} in place, but is finalized`);
+  assert(lengthBytes <= replica.onDiskBytes, `${what}, but is shorter`);
+  // Only a block recovery, such as that of a truncate, may decide on less.
+  assert(lengthBytes >= replica.ackedBytes || replica.state === 'RUR', `${what}, but more were acknowledged`);
   if (replica.isHalfMoved) await completeMoveToRbw(locked, replica);
   const paths = await replica.paths();
   await breakHardLinks(store.files, replica, paths);

@@ -1,4 +1,3 @@
-import { replicaToReopen } from './open-for-write.js';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
@@ -13,6 +12,7 @@ import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, truncateUnfinalizedReplica } from './append-and-pipeline-recovery.js';
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
 import { installReplicaCopy, moveToRbw, requireHealthyVolume } from './move-replica-files.js';
+import { replicaToReopen } from './open-for-write.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
 export interface ReplicaRecoveryInfo {

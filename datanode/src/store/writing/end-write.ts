@@ -1,4 +1,4 @@
-import { unreachable } from '@rfs/base/assert';
+import { assert, unreachable } from '@rfs/base/assert';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { runFileOperations } from '../disk/file-operations.js';
 import { pinReplica } from '../pinning.js';
@@ -38,6 +38,7 @@ export async function endWrite(
   outcome: WriteOutcome,
   completed?: (outcome: CompletedWrite) => void,
 ): Promise<void> {
+  assert(replica.hasOpenFiles, 'a write is ended twice');
   const report = (error: Error): void => store.diskError(replica.volume, error);
   try {
     // PERF: a replica of a pipeline is closed in the disk call that finalizes it.
@@ -60,6 +61,7 @@ export async function endWrite(
 async function complete(locked: LockedBlock, replica: UnfinalizedReplica, outcome: CompletedWrite): Promise<void> {
   const { store } = locked;
   if (!store.has(replica)) throw refusalError('IOException', `The volume of ${replica} has failed`);
+  assert(replica.onDiskBytes === replica.receivedBytes, 'a replica is completed without all received bytes');
   switch (outcome.kind) {
     case 'finalized':
       await finalizeReplica(locked, replica, outcome);

@@ -105,6 +105,7 @@ export async function installReplicaCopy(
   const { store } = locked;
   const { files } = store;
   const { blockId, generationStamp, volume } = copy;
+  locked.assertCovers(copy);
   const old = store.view(blockId);
   const isWritten = (store.openReplica(blockId)?.owner ?? null) !== null;
   if (old !== null && (isWritten || old.generationStamp >= generationStamp)) {

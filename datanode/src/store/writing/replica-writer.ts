@@ -1,3 +1,4 @@
+import { assert } from '@rfs/base/assert';
 import { Blake3 } from '@rfs/base/checksum';
 import { continueCrc } from '../content/chunk-checksums.js';
 import type { BlockFile, FileSystem, WriteCallback } from '../disk/file-system.js';
@@ -151,6 +152,13 @@ export class ReplicaWriter {
     const isPreallocated = this.failure === null && this.lengthBytes > PREALLOCATION_BYTES;
     this.failure ??= STOPPED;
     if (isPreallocated) await this.data.truncate(await this.data.sizeBytes());
+  }
+
+  /** Asserts what must hold before the last packet is acknowledged. The writer must have stopped. */
+  assertComplete(): void {
+    assert(this.progress.onDiskBytes === this.lengthBytes, 'a write is completed before all its bytes are on disk');
+    const isSynced = this.synced === this.syncsWanted && this.syncedBytes === this.lengthBytes;
+    assert(isSynced || !this.hasSyncedBytes, 'a replica with synced bytes is completed without a last sync');
   }
 
   /** The digest of the whole replica; null when another writer has written its beginning. */

@@ -4,8 +4,8 @@ const [RECEIVED, ON_DISK, ACKED] = [0, 1, 2];
 
 /**
  * The lengths of a replica that is not finalized, in shared memory. The worker that writes the replica changes them, and the
- * main thread reads them. Without a writer, the main thread changes them. No byte is on disk or acknowledged before it was
- * received.
+ * main thread reads them. Without a writer, the main thread changes them. No byte is on disk before it was received, or
+ * acknowledged before it is on disk.
  */
 export class SharedReplicaLengths {
   readonly cells: BigInt64Array;
@@ -37,14 +37,14 @@ export class SharedReplicaLengths {
 
   /** Records that all data below `endBytes` is on disk. */
   advance(endBytes: number): void {
-    this.checkReceived(endBytes);
+    if (endBytes > this.receivedBytes) throw this.outOfOrder(endBytes, 'written');
     Atomics.store(this.cells, ON_DISK, BigInt(endBytes));
   }
 
   /** Records that the whole pipeline has acknowledged all data below `endBytes`. */
   acknowledge(endBytes: number): void {
     if (endBytes <= this.ackedBytes) return;
-    this.checkReceived(endBytes);
+    if (endBytes > this.onDiskBytes) throw this.outOfOrder(endBytes, 'acknowledged');
     Atomics.store(this.cells, ACKED, BigInt(endBytes));
   }
 
@@ -55,10 +55,8 @@ export class SharedReplicaLengths {
     Atomics.store(this.cells, ACKED, BigInt(ackedBytes));
   }
 
-  private checkReceived(endBytes: number): void {
-    // Runs for each packet, so the message is only made when it is needed.
-    if (endBytes > this.receivedBytes) {
-      throw new AssertionFailure(`${endBytes} bytes of a replica are used, but ${this.receivedBytes} were received`);
-    }
+  private outOfOrder(endBytes: number, step: string): AssertionFailure {
+    const lengths = `${this.receivedBytes} received, ${this.onDiskBytes} on disk`;
+    return new AssertionFailure(`${endBytes} bytes of a replica are ${step} too early (${lengths})`);
   }
 }

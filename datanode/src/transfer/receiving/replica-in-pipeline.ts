@@ -146,6 +146,7 @@ export class ReplicaInPipeline {
   }
 
   private outcomeOf(plan: WritePlan, expectedDigest: Uint8Array | undefined): CompletedWrite {
+    this.writer.assertComplete();
     const digest = this.writer.digest();
     if (expectedDigest !== undefined && digest !== null && Buffer.compare(expectedDigest, digest) !== 0)
       throw new Error('the digest of the copy differs from its source');

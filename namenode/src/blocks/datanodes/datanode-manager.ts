@@ -314,8 +314,7 @@ export class DatanodeManager {
     for (const { alive, heartbeatSinceRegistration, storages } of this.byUuid.values()) {
       if (!alive) continue;
       if (!heartbeatSinceRegistration) return false;
-      for (const { health, trust } of storages)
-        if (health !== 'FAILED' && trust === 'awaited') return false;
+      for (const { health, trust } of storages) if (health !== 'FAILED' && trust === 'awaited') return false;
     }
     return true;
   }

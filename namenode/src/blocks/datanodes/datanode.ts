@@ -1,6 +1,5 @@
-import { assert } from '@rfs/base/assert';
-import { REPORT_TRANSITIONS, type ReportEvent, type ReportTrust } from './report-trust.js';
 import { intendedHost, parseAuthority } from '@rfs/base/address';
+import { assert } from '@rfs/base/assert';
 import type { BlockId, InodeId } from '@rfs/base/ids';
 import type { ErasureCodingPolicy } from '@rfs/protocol/erasure-coding';
 import type {
@@ -15,6 +14,7 @@ import type {
 import { DatanodeCacheState } from './datanode-cache.js';
 import { InvalidateBlocks } from './invalidate-blocks.js';
 import { DatanodeRepairLimiter } from './repair-limiter.js';
+import { REPORT_TRANSITIONS, type ReportEvent, type ReportTrust } from './report-trust.js';
 import { SlowPeerTracker } from './slow-peer-tracker.js';
 import type { StorageBucketHashes } from './storage-bucket-hashes.js';
 import { DatanodeTrafficRates } from './traffic.js';

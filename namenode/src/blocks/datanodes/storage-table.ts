@@ -1,6 +1,6 @@
-import type { ReportEvent } from './report-trust.js';
 import { assert } from '@rfs/base/assert';
 import type { Datanode, DatanodeStorageInfo } from './datanode.js';
+import type { ReportEvent } from './report-trust.js';
 
 /** Storage indexes are below this number. They have 20 bits, and the highest value marks an empty cell. */
 export const MAX_STORAGES = 0xfffff;

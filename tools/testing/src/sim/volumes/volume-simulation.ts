@@ -106,6 +106,9 @@ async function open(
         digestComputed: ignore,
         deleted: ignore,
         reportAgain: ignore,
+        assertionFailed: (_, error) => {
+          throw error;
+        },
         fileSkipped: ignore,
         volumeFailed: ignore,
       },

@@ -20,6 +20,8 @@ export const DATA_PATH_BUGS: Readonly<Record<string, readonly SourcePatch[]>> = 
   'a packet is acknowledged before it is written': [
     { module: RESPONDER, right: 'entry.endBytes > lengthBytes', wrong: 'false' },
     { module: RECEIVER, right: '!isNew', wrong: 'true' },
+    // Without the assertion, so that a check of the guarantees has to find it.
+    { module: 'datanode/dist/store/writing/write-progress.js', right: 'endBytes > this.onDiskBytes', wrong: 'false' },
   ],
   'a packet is acknowledged before it is synced': [
     { module: RESPONDER, right: 'entry.syncNumber > syncsDone', wrong: 'false' },
@@ -30,6 +32,7 @@ export const DATA_PATH_BUGS: Readonly<Record<string, readonly SourcePatch[]>> = 
   ],
   'a replica is finalized without the sync that was requested': [
     { module: RECEIVER, right: 'packet.sync || closesSynced', wrong: 'packet.sync && !packet.last' },
+    { module: WRITER, right: 'isSynced || !this.hasSyncedBytes', wrong: 'true' },
   ],
   'a copy is reported before it is synced': [
     {
