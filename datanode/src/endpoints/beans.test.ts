@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { serveJmx } from '@rfs/base/jmx';
 import { Metrics, ProcessMonitor } from '@rfs/base/metrics';
 import { VirtualClock } from '@rfs/base/system';
-import { declareLatencyHistograms } from '../node/latencies.js';
+import { declareLatencyHistograms } from '../node/metrics/latencies.js';
 import type { BlockPoolService, NamenodeActor } from '../reports/index.js';
 import { datanodeBeans, type JmxBeanSource } from './beans.js';
 

@@ -9,8 +9,8 @@ import { FailedLoginRecorder, type GroupMapping, openGroupMapping } from '@rfs/p
 import type { OperationLatencies } from '../endpoints/index.js';
 import { BlockAccessControl } from '../transfer/index.js';
 import type { DatanodeEnv } from './env.js';
-import { declareLatencyHistograms } from './latencies.js';
-import { createAccessRefusalRecorder } from './metrics.js';
+import { declareLatencyHistograms } from './metrics/latencies.js';
+import { createAccessRefusalRecorder } from './metrics/metrics.js';
 import { accessSettings } from './settings.js';
 
 /** The services that all layers of a datanode share. */

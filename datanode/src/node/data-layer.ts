@@ -29,10 +29,7 @@ import {
   WorkerTaskDispatcher,
 } from '../workers/index.js';
 import type { DatanodeBaseServices } from './base-services.js';
-import { BlockPool } from './block-pool.js';
-import { openReplicaCache } from './cache.js';
-import type { Disks } from './disks.js';
-import { newWorkerHistogramMemory } from './latencies.js';
+import { newWorkerHistogramMemory } from './metrics/latencies.js';
 import {
   publishDiskBalancerMetrics,
   publishFederatedReportMetrics,
@@ -40,9 +37,9 @@ import {
   publishReconstructionMetrics,
   publishReplicaPullMetrics,
   publishVolumeMetrics,
-} from './metrics.js';
-import { createBlockRecoveryHandler } from './recoveries.js';
-import { publishScanMetrics } from './scan-metrics.js';
+} from './metrics/metrics.js';
+import { publishScanMetrics } from './metrics/scan-metrics.js';
+import { openShortCircuitListener, publishShortCircuitMetrics } from './ports/short-circuit.js';
 import {
   createVolumeChoosingPolicy,
   diskBalancerSettings,
@@ -52,14 +49,17 @@ import {
   transferSettings,
   workerCount,
 } from './settings.js';
-import { openShortCircuitListener, publishShortCircuitMetrics } from './short-circuit.js';
+import { BlockPool } from './storage/block-pool.js';
+import { openReplicaCache } from './storage/cache.js';
+import type { Disks } from './storage/disks.js';
+import { createBlockRecoveryHandler } from './storage/recoveries.js';
 import {
   DATA_CONNECTION_KIND,
   type DatanodeWorkers,
   DOMAIN_SOCKET_CONNECTION_KIND,
   type MainHttpServices,
   type WorkerData,
-} from './worker-data.js';
+} from './worker/worker-data.js';
 
 /** The replicas of a datanode, and the workers that transfer their data. */
 export class DataLayer {

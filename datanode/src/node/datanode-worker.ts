@@ -5,15 +5,15 @@ import { runWorker, type WorkerService } from '@rfs/base/threads';
 import { openTracer } from '@rfs/base/tracing';
 import { NodeTransferSocket, openDomainSocketPeer, tcpTransferNetwork } from '../transfer/index.js';
 import { CROSS_THREAD_ERROR_CLASSES } from '../workers/index.js';
-import { openHttpServer } from './http-server.js';
-import { openDataWorker } from './open-data-worker.js';
 import { systemPlatform } from './platform.js';
+import { openHttpServer } from './worker/http-server.js';
+import { openDataWorker } from './worker/open-data-worker.js';
 import {
   DATA_CONNECTION_KIND,
   type DatanodeWorkerCalls,
   type DatanodeWorkerContext,
   DOMAIN_SOCKET_CONNECTION_KIND,
-} from './worker-data.js';
+} from './worker/worker-data.js';
 
 async function start(context: DatanodeWorkerContext): Promise<WorkerService<DatanodeWorkerCalls>> {
   const { config, log, lifecycle } = context;

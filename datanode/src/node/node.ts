@@ -4,12 +4,12 @@ import { logInDaemon } from '@rfs/protocol/rpc';
 import type { DatanodeIdentity } from '../reports/index.js';
 import { type DatanodeBaseServices, hostNameOf, openBaseServices } from './base-services.js';
 import { DataLayer } from './data-layer.js';
-import { openDisks } from './disks.js';
 import type { DatanodeEnv } from './env.js';
-import { openHttpPorts, openMainHttpServices } from './http-ports.js';
-import { openIpcServer } from './ipc-server.js';
-import { type NamenodeConnections, startNamenodeReporting } from './namenodes.js';
+import { type NamenodeConnections, startNamenodeReporting } from './namenodes/namenodes.js';
+import { openHttpPorts, openMainHttpServices } from './ports/http-ports.js';
+import { openIpcServer } from './ports/ipc-server.js';
 import { drainPipelinesForShutdown } from './shutdown.js';
+import { openDisks } from './storage/disks.js';
 
 export interface RunningDatanode {
   readonly addresses: { readonly data: Address; readonly ipc: Address; readonly http: Address };

@@ -2,7 +2,7 @@ import { openProcessMetrics } from '@rfs/base/metrics';
 import { type Network, systemNetwork } from '@rfs/base/network';
 import { WorkerPool, type WorkerPoolOptions } from '@rfs/base/threads';
 import type { DiskSetOptions } from '../store/index.js';
-import type { DatanodeMainCalls, DatanodeWorkerCalls, DatanodeWorkers } from './worker-data.js';
+import type { DatanodeMainCalls, DatanodeWorkerCalls, DatanodeWorkers } from './worker/worker-data.js';
 
 /** What each thread of a datanode uses of the operating system. */
 export interface ThreadPlatform {

@@ -6,7 +6,7 @@ import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DatanodeCommandProto } from '@rfs/protocol/messages';
-import { declareLatencyHistograms } from '../node/latencies.js';
+import { declareLatencyHistograms } from '../node/metrics/latencies.js';
 import { realFileSystem } from '../store/disk/node-files.fixture.js';
 import {
   createLocalJobRunner,

@@ -12,7 +12,7 @@ import { seededRandom, systemClock } from '@rfs/base/system';
 import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
-import { declareLatencyHistograms } from '../node/latencies.js';
+import { declareLatencyHistograms } from '../node/metrics/latencies.js';
 import {
   type Block,
   DigestQueue,

@@ -2,9 +2,9 @@ import { datanodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import type { Metrics } from '@rfs/base/metrics';
 import { type MemoryLocker, systemMemoryLocker } from '@rfs/base/system';
-import { ReplicaCache } from '../cache/index.js';
-import type { ShortCircuitRegistry } from '../transfer/index.js';
-import type { DatanodeBaseServices } from './base-services.js';
+import { ReplicaCache } from '../../cache/index.js';
+import type { ShortCircuitRegistry } from '../../transfer/index.js';
+import type { DatanodeBaseServices } from '../base-services.js';
 
 /** Throws StartRefused if this process may not lock as much memory as its settings say (DataNode.startDataNode). */
 export function openReplicaCache(

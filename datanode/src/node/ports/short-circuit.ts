@@ -3,7 +3,7 @@ import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import type { Metrics } from '@rfs/base/metrics';
-import { listenOnDomainSocket, type ShortCircuitRegistry, type TransferCounters } from '../transfer/index.js';
+import { listenOnDomainSocket, type ShortCircuitRegistry, type TransferCounters } from '../../transfer/index.js';
 
 /**
  * Listens on dfs.domain.socket.path, if that is set and a feature uses it (DataNode.initDataXceiver). Throws

@@ -3,10 +3,10 @@ import type { Failure } from '@rfs/base/failure';
 import type { WorkerContext, WorkerPool } from '@rfs/base/threads';
 import type { SpnegoVerifier } from '@rfs/protocol/http';
 import type { FailedLogin } from '@rfs/protocol/users';
-import type { MainThreadHttpPageCalls } from '../endpoints/index.js';
-import type { MainThreadCalls } from '../transfer/index.js';
-import type { CrossWorkerLimits, MainToWorkerCalls, StateForWorkers } from '../workers/index.js';
-import type { WorkerHistogramMemory } from './latencies.js';
+import type { MainThreadHttpPageCalls } from '../../endpoints/index.js';
+import type { MainThreadCalls } from '../../transfer/index.js';
+import type { CrossWorkerLimits, MainToWorkerCalls, StateForWorkers } from '../../workers/index.js';
+import type { WorkerHistogramMemory } from '../metrics/latencies.js';
 
 /** The kinds of connections that the main thread hands to workers, besides `http` and `https`. */
 export const DATA_CONNECTION_KIND = 'data';

@@ -15,12 +15,12 @@ import {
   addInterDatanodeProtocol,
   blockTokenAuthenticator,
   type IpcDeps,
-} from '../ipc/index.js';
-import type { BlockPoolService } from '../reports/index.js';
-import { type DatanodeBaseServices, hostNameOf } from './base-services.js';
-import type { BlockPool } from './block-pool.js';
-import type { DataLayer } from './data-layer.js';
-import { volumeLocations } from './settings.js';
+} from '../../ipc/index.js';
+import type { BlockPoolService } from '../../reports/index.js';
+import { type DatanodeBaseServices, hostNameOf } from '../base-services.js';
+import type { DataLayer } from '../data-layer.js';
+import { volumeLocations } from '../settings.js';
+import type { BlockPool } from '../storage/block-pool.js';
 
 /**
  * Opens the RPC port, for clients and other datanodes. Resolves to its address.

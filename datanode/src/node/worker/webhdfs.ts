@@ -3,9 +3,9 @@ import { datanodeOptions, isSecure, webOptions } from '@rfs/base/config';
 import { defaultFsAuthority, isConfiguredAuthority, namenodesOf } from '@rfs/client/namenodes';
 import type { HttpPlugin } from '@rfs/protocol/http';
 import { DfsClientPool, datanodeWebHdfsPlugin } from '@rfs/webhdfs/datanode';
-import type { InProcessReads } from '../transfer/index.js';
-import { outboundSourceAddress } from './addresses.js';
-import type { DatanodeEnv } from './env.js';
+import type { InProcessReads } from '../../transfer/index.js';
+import type { DatanodeEnv } from '../env.js';
+import { outboundSourceAddress } from '../namenodes/addresses.js';
 import type { DatanodeWorkerContext, KnownNamenode } from './worker-data.js';
 
 /** How long a worker caches the list of namenodes that it gets from the main thread. */

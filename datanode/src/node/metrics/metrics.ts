@@ -1,11 +1,11 @@
 import type { Metrics } from '@rfs/base/metrics';
 import type { FailedLoginRecorder } from '@rfs/protocol/users';
-import type { DiskBalancer } from '../disk-balancer/index.js';
-import type { AsyncDeleter, ReplicaNameserviceTracker } from '../reports/index.js';
-import type { ReplicaStore } from '../store/index.js';
-import type { AccessRefusalListener, TransferCounters } from '../transfer/index.js';
-import type { ReconstructionDispatcher, ReplicaPullDispatcher } from '../workers/index.js';
-import type { BlockPool } from './block-pool.js';
+import type { DiskBalancer } from '../../disk-balancer/index.js';
+import type { AsyncDeleter, ReplicaNameserviceTracker } from '../../reports/index.js';
+import type { ReplicaStore } from '../../store/index.js';
+import type { AccessRefusalListener, TransferCounters } from '../../transfer/index.js';
+import type { ReconstructionDispatcher, ReplicaPullDispatcher } from '../../workers/index.js';
+import type { BlockPool } from '../storage/block-pool.js';
 
 /**
  * Publishes the space and the failures of the volumes.

@@ -2,9 +2,9 @@ import { Failure, FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { CommitBlockSynchronizationRequestProto, RecoveringBlockProto } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { LocalRecoveryPeer, RemoteRecoveryPeer, recoverBlock } from '../recovery/index.js';
-import type { IssuingNamenodeLookup } from '../reports/index.js';
-import type { ReplicaStore } from '../store/index.js';
+import { LocalRecoveryPeer, RemoteRecoveryPeer, recoverBlock } from '../../recovery/index.js';
+import type { IssuingNamenodeLookup } from '../../reports/index.js';
+import type { ReplicaStore } from '../../store/index.js';
 
 export interface RecoverySettings {
   readonly datanodeUuid: string;

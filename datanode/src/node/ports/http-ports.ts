@@ -11,14 +11,14 @@ import {
 } from '@rfs/base/config';
 import { serveJmx } from '@rfs/base/jmx';
 import { createSpnegoVerifier } from '@rfs/protocol/http';
-import { datanodeBeans } from '../endpoints/index.js';
-import { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from '../reports/index.js';
-import { reportNativeAddonStatus } from './addon-status.js';
-import { type DatanodeBaseServices, hostNameOf } from './base-services.js';
-import type { DataLayer } from './data-layer.js';
-import type { Disks } from './disks.js';
-import { hostResolverOf } from './namenode-discovery.js';
-import type { DatanodeWorkers, MainHttpServices } from './worker-data.js';
+import { datanodeBeans } from '../../endpoints/index.js';
+import { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from '../../reports/index.js';
+import { type DatanodeBaseServices, hostNameOf } from '../base-services.js';
+import type { DataLayer } from '../data-layer.js';
+import { reportNativeAddonStatus } from '../metrics/addon-status.js';
+import { hostResolverOf } from '../namenodes/namenode-discovery.js';
+import type { Disks } from '../storage/disks.js';
+import type { DatanodeWorkers, MainHttpServices } from '../worker/worker-data.js';
 
 /**
  * Creates the main-thread services of the workers' HTTP servers: page content, and the authentication state that all

@@ -1,11 +1,11 @@
-import { DiskSet, replicaFileCacheCapacity } from '../store/index.js';
-import type { TransferNetwork } from '../transfer/index.js';
-import { DataWorker } from '../workers/index.js';
-import { diskStallLogger } from './disks.js';
-import type { DatanodeEnv } from './env.js';
-import { createWorkerHistograms, diskLatencyObserver } from './latencies.js';
-import type { ThreadPlatform } from './platform.js';
-import { accessSettings, bandwidthSettings, diskSettings, stripedReadSettings, transferSettings } from './settings.js';
+import { DiskSet, replicaFileCacheCapacity } from '../../store/index.js';
+import type { TransferNetwork } from '../../transfer/index.js';
+import { DataWorker } from '../../workers/index.js';
+import type { DatanodeEnv } from '../env.js';
+import { createWorkerHistograms, diskLatencyObserver } from '../metrics/latencies.js';
+import type { ThreadPlatform } from '../platform.js';
+import { accessSettings, bandwidthSettings, diskSettings, stripedReadSettings, transferSettings } from '../settings.js';
+import { diskStallLogger } from '../storage/disks.js';
 import type { DatanodeWorkerContext } from './worker-data.js';
 
 /** The external dependencies of a worker. */

@@ -2,17 +2,17 @@ import type { Clock, Random } from '@rfs/base/env';
 import { idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { RecoveringBlockProto } from '@rfs/protocol/messages';
-import type { ReplicaCache } from '../cache/index.js';
-import { CompressDedupRewriter } from '../compress-dedup/index.js';
-import { DiskBalancer, type DiskBalancerSettings } from '../disk-balancer/index.js';
+import type { ReplicaCache } from '../../cache/index.js';
+import { CompressDedupRewriter } from '../../compress-dedup/index.js';
+import { DiskBalancer, type DiskBalancerSettings } from '../../disk-balancer/index.js';
 import {
   AsyncDeleter,
   type BlockPoolService,
   CommandProcessor,
   type IssuingNamenodeLookup,
   type RepairLimits,
-} from '../reports/index.js';
-import { Scanners, type ScanSettings } from '../scanner/index.js';
+} from '../../reports/index.js';
+import { Scanners, type ScanSettings } from '../../scanner/index.js';
 import {
   DigestQueue,
   type FileSystem,
@@ -27,13 +27,13 @@ import {
   type VolumeChanges,
   type VolumeChoosingPolicy,
   type VolumeLocation,
-} from '../store/index.js';
+} from '../../store/index.js';
 import {
   type MainThreadServices,
   ReconstructionDispatcher,
   type ReconstructionSettings,
   ReplicaPullDispatcher,
-} from '../workers/index.js';
+} from '../../workers/index.js';
 
 export interface BlockPoolOptions extends Pick<MainThreadServices, 'workers' | 'counters' | 'balancing'> {
   readonly clock: Clock;

@@ -9,10 +9,10 @@ import {
   watchDaemonCertificates,
 } from '@rfs/protocol/http';
 import { logInDaemon } from '@rfs/protocol/rpc';
-import { datanodeMonitoringRoutes } from '../endpoints/index.js';
-import type { DataWorker } from '../workers/index.js';
-import { hostNameOf } from './base-services.js';
-import type { DatanodeEnv } from './env.js';
+import { datanodeMonitoringRoutes } from '../../endpoints/index.js';
+import type { DataWorker } from '../../workers/index.js';
+import { hostNameOf } from '../base-services.js';
+import type { DatanodeEnv } from '../env.js';
 import { openWebHdfs } from './webhdfs.js';
 import type { DatanodeWorkerContext } from './worker-data.js';
 

@@ -1,5 +1,5 @@
 import { type Metrics, publishOverdueScans } from '@rfs/base/metrics';
-import type { ScanCounters, Scanners } from '../scanner/index.js';
+import type { ScanCounters, Scanners } from '../../scanner/index.js';
 
 const SCAN_METRICS: readonly (readonly [name: string, help: string, counter: keyof ScanCounters])[] = [
   ['verified_total', 'Replicas that the block scanner has read and found good.', 'verified'],

@@ -1,6 +1,6 @@
 import { HistogramSeries, LATENCY_BUCKETS, type Metrics, type SharedHistogramMemory } from '@rfs/base/metrics';
-import type { OperationLatencies } from '../endpoints/index.js';
-import type { IoClass } from '../store/index.js';
+import type { OperationLatencies } from '../../endpoints/index.js';
+import type { IoClass } from '../../store/index.js';
 
 /** Declares the latency histograms of a datanode's operations. */
 export function declareLatencyHistograms(metrics: Metrics): OperationLatencies {
