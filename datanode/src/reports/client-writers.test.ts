@@ -39,16 +39,6 @@ async function start(t: TestContext, ...nameservices: RpcCaller[][]) {
   return { store: fixture.store, clock, checks };
 }
 
-test('a block is unknown only if every nameservice says so', async (t) => {
-  const [first, second] = [namenode(WriterStatus.UNKNOWN_BLOCK), namenode()];
-  const { checks } = await start(t, [first], [namenode(), second]);
-  assert.equal(await checks.isWriter(BLOCK, 'eve'), undefined);
-  second.status = WriterStatus.WRITING;
-  assert.equal(await checks.isWriter(BLOCK, 'eve'), true);
-  second.status = WriterStatus.UNKNOWN_BLOCK;
-  assert.equal(await checks.isWriter(BLOCK, 'eve'), false);
-});
-
 test('an unfinalized replica is checked when it has grown, and deleted only if its block is complete', async (t) => {
   const active = namenode();
   const { store, clock, checks } = await start(t, [active]);

@@ -1,9 +1,9 @@
 import { type Clock, PeriodicTask } from '@rfs/base/env';
-import { isFailure } from '@rfs/base/failure';
 import { RfsWriterStatusProto as WriterStatus } from '@rfs/protocol/messages';
-import { callAsync, protocols, type RpcCaller } from '@rfs/protocol/rpc';
+import type { RpcCaller } from '@rfs/protocol/rpc';
 import { type Block, deleteReplica, type ReplicaStore, type UnfinalizedReplica } from '../store/index.js';
 import { blockToProto } from '../transfer/index.js';
+import { requestWriterStatus } from './writer-status.js';
 
 /** How often the writers of unfinalized replicas that have grown are checked. */
 const RECHECK_INTERVAL_MS = 30_000;
@@ -22,7 +22,7 @@ export interface ClientWriterChecksOptions {
 export class ClientWriterChecks {
   private readonly options: ClientWriterChecksOptions;
   /** The replicas that clients have opened, with the length that each had while its user was known to be the writer. */
-  private readonly watched = new Map<UnfinalizedReplica, { readonly user: string; confirmedBytes: number }>();
+  private readonly watched = new WeakMap<UnfinalizedReplica, { readonly user: string; confirmedBytes: number }>();
   private readonly rechecks: PeriodicTask;
 
   constructor(options: ClientWriterChecksOptions) {
@@ -32,8 +32,9 @@ export class ClientWriterChecks {
 
   /** True if the user is writing the block, with this generation stamp or an older one. Undefined if no namenode says. */
   async isWriter(block: Block, user: string): Promise<boolean | undefined> {
-    const replica = this.options.store().openReplica(block.blockId);
-    const status = await this.statusOf(block, user);
+    const { clock, store, namenodes } = this.options;
+    const replica = store().openReplica(block.blockId);
+    const status = await requestWriterStatus(clock, namenodes(block), { block: blockToProto(block), user });
     if (status === WriterStatus.COMPLETED && replica !== undefined && this.watched.has(replica))
       void this.deleteLate(replica, block);
     return status === undefined ? undefined : status === WriterStatus.WRITING;
@@ -47,13 +48,14 @@ export class ClientWriterChecks {
 
   stop(): void {
     this.rechecks.stop();
-    this.watched.clear();
   }
 
   private async recheck(signal: AbortSignal): Promise<void> {
     const store = this.options.store();
-    for (const [replica, watch] of [...this.watched]) {
+    for (const replica of [...store.openReplicas()]) {
       if (signal.aborted) return;
+      const watch = this.watched.get(replica);
+      if (watch === undefined) continue;
       const { blockId, generationStamp, receivedBytes: lengthBytes } = replica;
       const isConfirmed = lengthBytes === watch.confirmedBytes;
       if (!store.has(replica) || replica.state !== 'RBW' || (isConfirmed && replica.owner === null)) {
@@ -79,25 +81,4 @@ export class ClientWriterChecks {
       })
       .catch((error: Error) => store.diskError(replica.volume, error));
   }
-
-  private async statusOf(block: Block, user: string): Promise<WriterStatus | undefined> {
-    let isKnownAbsent = true;
-    for (const namenodes of this.options.namenodes(block)) {
-      const status = await firstResponse(namenodes, block, user);
-      if (status === undefined) isKnownAbsent = false;
-      else if (status !== WriterStatus.UNKNOWN_BLOCK) return status;
-    }
-    return isKnownAbsent ? WriterStatus.UNKNOWN_BLOCK : undefined;
-  }
-}
-
-async function firstResponse(namenodes: readonly RpcCaller[], block: Block, user: string) {
-  for (const caller of namenodes) {
-    const response = await callAsync(caller, protocols.datanode, 'rfsCheckWriter', {
-      block: blockToProto(block),
-      user,
-    });
-    if (!isFailure(response)) return response.status;
-  }
-  return undefined;
 }
