@@ -103,18 +103,23 @@ export class ReplicaDigestComparer {
     this.compare(slot);
   }
 
+  /** Drops the digest of a replica whose content has changed. */
+  forget(slot: number, ref: number): void {
+    this.replicas.setFlags(slot, ref, this.map.flagsAt(slot, ref) & ~(REPLICA_SAME_DIGEST | REPLICA_OTHER_DIGEST));
+  }
+
   /**
    * Drops the digests of a block whose content changes, except for the replicas that `keeps` selects, whose reports
    * already describe the new content.
    */
   reset(slot: number, keeps: (ref: number) => boolean): void {
-    const { map, replicas } = this;
+    const { map } = this;
     const kept: { readonly ref: number; readonly fingerprint: ReplicaFingerprint }[] = [];
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const flags = map.flagsAt(slot, ref);
       if ((flags & (REPLICA_SAME_DIGEST | REPLICA_OTHER_DIGEST)) === 0) continue;
       if (keeps(ref)) kept.push({ ref, fingerprint: this.fingerprintOf(slot, ref) });
-      replicas.setFlags(slot, ref, flags & ~(REPLICA_SAME_DIGEST | REPLICA_OTHER_DIGEST));
+      this.forget(slot, ref);
     }
     map.setFingerprint(slot, 0, 0);
     this.disputes.delete(slot);

@@ -23,6 +23,7 @@ import {
   REPLICA_MISMATCHED,
   REPLICA_RBW,
   REPORT_EPOCH_MASK,
+  UNUSABLE_REPLICA_MASK,
 } from '../map/block-map.js';
 import { MAX_IDS_PER_LOOKUP } from '../map/id-index.js';
 import type { IssuedStamps } from '../map/issued-stamps.js';
@@ -212,23 +213,24 @@ export class ReplicaReportProcessor {
     }
     storage.deletedSinceMark?.delete(id);
     const slot = map.slotOf(owningBlockId(id));
-    if (entry.status === 'RECEIVING') {
-      this.processReplica(slot, storage, id, stamp, lengthBytes, ReplicaState.RBW, storage.epoch);
-      return;
-    }
-    if (!entry.verified) storage.datanode.dropScheduled(storage.type);
-    this.processReplica(
-      slot,
-      storage,
-      id,
-      stamp,
-      lengthBytes,
-      ReplicaState.FINALIZED,
-      storage.epoch,
-      hint,
-      entry.fingerprint,
-    );
-    if (entry.verified) this.verified(storage, id, stamp);
+    const state = entry.status === 'RECEIVING' ? ReplicaState.RBW : ReplicaState.FINALIZED;
+    if (state === ReplicaState.FINALIZED && !entry.verified) storage.datanode.dropScheduled(storage.type);
+    if (this.isOvertaken(slot, storage, id, stamp)) return;
+    this.processReplica(slot, storage, id, stamp, lengthBytes, state, storage.epoch, hint, entry.fingerprint);
+    if (state === ReplicaState.FINALIZED && entry.verified) this.verified(storage, id, stamp);
+  }
+
+  /**
+   * True for an incremental report that was still on its way when a pipeline or a recovery gave the replica a newer stamp.
+   * The replica does not count as good before its next report. If a power loss undoes the stamp, a full report says so.
+   */
+  private isOvertaken(slot: number, storage: DatanodeStorageInfo, id: BlockId, stamp: GenerationStamp): boolean {
+    const { map } = this.deps;
+    if (slot < 0 || stamp >= map.stampOf(slot)) return false;
+    const blockIndex = internalBlockIndexOf(id);
+    const ref = map.find(slot, storage.index, blockIndex);
+    if (ref < 0) return map.open.get(slot)?.expects(storage, blockIndex) ?? false;
+    return (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) === REPLICA_RBW;
   }
 
   /** Processes the report that the storage has deleted its replica. */
@@ -405,7 +407,10 @@ export class ReplicaReportProcessor {
     fingerprint: ReplicaFingerprint | undefined,
   ): void {
     const { map, replicas, digests, suspects, status, deleter, watchers, repairs } = this.deps;
-    if (map.open.size > 0) map.open.get(slot)?.addReported(storage, blockIndex, stamp, lengthBytes, true);
+    const construction = map.open.size > 0 ? map.open.get(slot) : undefined;
+    // A recovery reports the new digest later.
+    if (ref >= 0 && stamp > (construction?.of(storage, blockIndex)?.stamp ?? stamp)) digests.forget(slot, ref);
+    construction?.addReported(storage, blockIndex, stamp, lengthBytes, true);
     const before = ref < 0 ? 0 : map.flagsAt(slot, ref);
     // A corrupt replica is reported like a good one, so its repair is complete only when it is reported as verified.
     if (!isSuspectReplica(before) || (before & REPLICA_RBW) !== 0) repairs.arrived(slot, storage.datanode);

@@ -44,6 +44,17 @@ function isSufficient(deps: ReopenFileDeps, block: BlockRef): boolean {
   return deps.blocks.liveReplicas(block.id) >= Math.min(deps.machine.limits.minReplication, datanodes.liveCount);
 }
 
+/** Waits briefly for the replicas of a file that was just closed. One that is reported later would be left out and become stale. */
+function afterLastReports(
+  { blocks, waits }: ReopenFileDeps,
+  file: FileForWriting | undefined,
+  resume: (action: () => void) => void,
+  propose: () => void,
+): void {
+  if (file?.last === undefined || isStriped(file.redundancy)) propose();
+  else waits.untilReplicas(file.last, Math.min(file.redundancy, blocks.datanodes.liveCount), () => resume(propose));
+}
+
 /** FSNamesystem.truncate */
 function checkLength(newLength: number): Failure | undefined {
   if (newLength >= 0) return undefined;
@@ -137,18 +148,14 @@ export const reopenAndRecoverLeaseCalls = {
         });
         deps.proposer.propose(CommandKind.APPEND, command, caller, context, new CommandReplySink(sink, respond));
       };
-      if (file === undefined || last === undefined || isStriped(file.redundancy)) propose();
-      else {
-        const wanted = Math.min(file.redundancy, deps.blocks.datanodes.liveCount);
-        deps.waits.untilReplicas(last, wanted, () => resume(propose));
-      }
+      afterLastReports(deps, file, resume, propose);
     },
   },
   truncate: {
     route: 'CHANGE',
     target: ({ src }) => ({ path: src, reach: 'ENTRY' }),
     audit: { command: 'truncate', source: ({ src }) => src, shown: 'SOURCE' },
-    handler: (deps, request, context, caller, sink) => {
+    handler: (deps, request, context, caller, sink, resume) => {
       const { src, newLength, clientName } = request;
       const refusal =
         deps.checkStartup(() => `Cannot truncate for ${src}`, { context, kind: CommandKind.TRUNCATE }) ??
@@ -157,18 +164,20 @@ export const reopenAndRecoverLeaseCalls = {
         sink.fail(refusal);
         return;
       }
-      const cut = blockAt(deps, src, newLength);
-      const command = {
-        path: src,
-        newLengthBytes: newLength,
-        clientName,
-        expiredHolder: deps.leaseManager.expiredHolder(src, caller),
-        storages: sources(deps, cut),
-        block: cut && toLoggedBlock(cut),
-      };
-      const respond = (result: boolean) => ({ result });
-      deps.leases.renew(clientName, deps.clock.monotonicMs());
-      deps.proposer.propose(CommandKind.TRUNCATE, command, caller, context, new CommandReplySink(sink, respond));
+      afterLastReports(deps, fileForWriting(deps, caller, src, 0), resume, () => {
+        const cut = blockAt(deps, src, newLength);
+        const command = {
+          path: src,
+          newLengthBytes: newLength,
+          clientName,
+          expiredHolder: deps.leaseManager.expiredHolder(src, caller),
+          storages: sources(deps, cut),
+          block: cut && toLoggedBlock(cut),
+        };
+        const respond = (result: boolean) => ({ result });
+        deps.leases.renew(clientName, deps.clock.monotonicMs());
+        deps.proposer.propose(CommandKind.TRUNCATE, command, caller, context, new CommandReplySink(sink, respond));
+      });
     },
   },
   recoverLease: leaseRecovery(),

@@ -3,7 +3,7 @@ import type { BlockId } from '@rfs/base/ids';
 import type { BlockManager, BlockRef, ReplicaReportWatcher } from '../../blocks/index.js';
 
 /**
- * An append waits at most this long for additional replicas of a block, because it can continue with those that are
+ * An append or a truncate waits at most this long for additional replicas of a block, because it can continue with those that are
  * known.
  */
 const MAX_REST_WAIT_MS = 300;
