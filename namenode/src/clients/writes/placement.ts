@@ -5,10 +5,11 @@ import { isStriped, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { AddBlockFlagProto as AddBlockFlag, type DatanodeInfoProto, storageTypeName } from '@rfs/protocol/messages';
 import type { BlockManager, Datanode, DatanodeStorageInfo, PlacementRequest } from '../../blocks/index.js';
-import { type FileForWriting, type StateMachine, storagePolicyById } from '../../namespace/index.js';
+import { type FileForWriting, type StateMachine, StoredBlockState, storagePolicyById } from '../../namespace/index.js';
 import type { ClientCallConfig } from '../config.js';
 import { excludedDatanodes } from './block-command-inputs.js';
 import { favoredDatanodes } from './favored-datanodes.js';
+import { currentNewBlockExclusions } from './returning-datanodes.js';
 
 export interface PlacementDeps {
   readonly machine: StateMachine;
@@ -54,7 +55,13 @@ export function chooseTargetsForNewBlock(
     // HDFS's clients have an option to avoid the local rack, but their protocol cannot send it.
     avoidLocalRack: false,
   };
-  const targets = blocks.chooseTargets(request, clock.monotonicMs());
+  let targets = blocks.chooseTargets(request, clock.monotonicMs());
+  // After an abandoned block, the last one is committed. Then all exclusions hold, because a writer has few attempts.
+  const isFirstAttempt = file.last?.state === StoredBlockState.UNDER_CONSTRUCTION;
+  if (targets.length < request.replicas && excluded.length > 0 && isFirstAttempt) {
+    const current = excludedDatanodes(blocks, currentNewBlockExclusions(deps, hints.excludeNodes));
+    targets = blocks.chooseTargets({ ...request, excluded: current }, clock.monotonicMs());
+  }
   const { redundancy } = file;
   const least = isStriped(redundancy) ? redundancy.dataUnits : deps.machine.limits.minReplication;
   if (targets.length >= least) return targets;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { BlockManagerHarness } from '../../blocks/cluster.fixture.js';
 import { datanodeInfoMessage } from '../proto-conversion/datanodes.js';
 import type { PlacementDeps } from './placement.js';
-import { currentExclusions, expectsReturn } from './returning-datanodes.js';
+import { currentExclusions, currentNewBlockExclusions, expectsReturn } from './returning-datanodes.js';
 
 function start(datanodes: number) {
   const cluster = new BlockManagerHarness().start(datanodes).lead();
@@ -58,4 +58,19 @@ test('a writer waits for a silent datanode only if it may have been dropped earl
     cluster.heartbeat(0);
     assert.deepEqual(currentExclusions(deps, request.excludes), []);
   }
+});
+
+test('for a new block, an exclusion also holds while the datanode is silent again, and ten minutes after its return', () => {
+  const { cluster, deps, request } = start(3);
+  const isExcluded = () => currentNewBlockExclusions(deps, request.excludes).length > 0;
+  assert.equal(isExcluded(), true);
+  cluster.silence(6000, 0);
+  cluster.heartbeat(0);
+  assert.equal(isExcluded(), false);
+  cluster.silence(6000, 0);
+  assert.equal(isExcluded(), true);
+  for (let i = 0; i < 200; i++) cluster.silence(3000);
+  assert.equal(isExcluded(), false);
+  for (let i = 0; i < 2; i++) cluster.silence(3000);
+  assert.equal(isExcluded(), true);
 });

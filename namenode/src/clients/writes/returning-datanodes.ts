@@ -1,11 +1,14 @@
-// A writer excludes each datanode that has left its pipeline for the rest of the block (DataStreamer.failed). If the
-// namenode always obeyed, a long-lived log would run out of datanodes in a rolling restart, or in a series of pauses.
+// A writer excludes each datanode that has left its pipeline for the rest of the block (DataStreamer.failed), and one that
+// has failed in the setup of a new block for ten minutes (DataStreamer.excludedNodes). If the namenode always obeyed, a
+// long-lived log would run out of datanodes in a rolling restart, or in a series of pauses.
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { RequestOf } from '@rfs/protocol/service';
 import type { PlacementDeps } from './placement.js';
 
 /** A restart may take 30 s after a stop of up to 8 s. A follower waits 60 s for a call that it has forwarded. */
 const RETURN_TIMEOUT_MS = 40_000;
+/** The default of dfs.client.write.exclude.nodes.cache.expiry.interval.millis. */
+const EXCLUSION_EXPIRY_MS = 600_000;
 
 /**
  * Omits the exclusions of datanodes that have returned since a namenode described them to the writer. If such a datanode
@@ -21,6 +24,22 @@ export function currentExclusions(
     if (datanode === undefined || !lastUpdate) return true;
     // Both times are rounded to milliseconds.
     return lastUpdate + 2 >= datanode.returnedMs + wallMinusMonotonicMs;
+  });
+}
+
+/**
+ * Like {@link currentExclusions}, for a new block. Here Hadoop's client keeps its first description of a datanode that
+ * fails again. So an exclusion also stays if the datanode is away again, or if it must have been renewed since the return.
+ */
+export function currentNewBlockExclusions(
+  deps: PlacementDeps,
+  excludes: readonly DatanodeInfoProto[],
+): DatanodeInfoProto[] {
+  const current = new Set(currentExclusions(deps, excludes));
+  return excludes.filter((info) => {
+    if (current.has(info)) return true;
+    const { alive, isSilent, isShuttingDown, returnedMs } = deps.blocks.datanodes.get(info.id.datanodeUuid)!;
+    return !alive || isSilent || isShuttingDown || deps.clock.monotonicMs() - returnedMs > EXCLUSION_EXPIRY_MS;
   });
 }
 
