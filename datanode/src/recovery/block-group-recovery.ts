@@ -60,7 +60,16 @@ async function synchronize(
     const mayHaveCell = failed + internalBlocks.filter(({ info }) => info.lengthBytes >= cellSizeBytes).length;
     if (failed > 0 && mayHaveCell >= dataUnits)
       throw new Error(`${failed} datanodes that may have stripes of ${formatBlock(group)} do not respond`);
-    return commit({ ...result, newLength: 0, deleteBlock: true, newTaragets: [], newTargetStorages: [] });
+    const unlisted = requiredDatanodeCount(policy) - new Set(command.blockIndices).size;
+    const rfsIsConclusive = mayHaveCell + unlisted < dataUnits;
+    return commit({
+      ...result,
+      newLength: 0,
+      deleteBlock: true,
+      rfsIsConclusive,
+      newTaragets: [],
+      newTargetStorages: [],
+    });
   }
   const newInternalBlockBytes = stripes * cellSizeBytes;
   const newTaragets = new Array(requiredDatanodeCount(policy)).fill(MISSING_DATANODE_PLACEHOLDER);

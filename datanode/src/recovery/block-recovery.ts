@@ -84,13 +84,17 @@ export async function recoverBlock(command: RecoveringBlockProto, options: Recov
   await withRecoveryCandidates(
     members,
     options,
-    (found) => synchronize(command, block, usable(found, members.length, block), options),
-    (replicas) => keepsAcknowledgedBytes(replicas, command.truncateBlock?.numBytes),
+    (found) => synchronize(command, block, usable(found, members.length, block), found.hasEmptyRbw, options),
+    ({ replicas, hasEmptyRbw }) => hasEmptyRbw || keepsAcknowledgedBytes(replicas, command.truncateBlock?.numBytes),
   );
 }
 
 /** The replicas that can take part. Throws if they do not allow a decision. */
-function usable({ replicas, failed }: RecoveryCandidates, requested: number, block: Block): RecoveryCandidate[] {
+function usable(
+  { replicas, failed, hasEmptyRbw }: RecoveryCandidates,
+  requested: number,
+  block: Block,
+): RecoveryCandidate[] {
   const candidates = replicas.filter(({ info }) => info.originalState !== 'TEMPORARY');
   if (failed === requested) throw new Error(`All datanodes failed: block=${formatBlock(block)}`);
   if (replicas.length > 0 && candidates.length === 0) {
@@ -98,7 +102,7 @@ function usable({ replicas, failed }: RecoveryCandidates, requested: number, blo
       `Found ${replicas.length} replica(s) for block ${formatBlock(block)} but none is in RWR or better state.`,
     );
   }
-  if (failed > 0 && !isCertain(candidates)) {
+  if (failed > 0 && !hasEmptyRbw && !isCertain(candidates)) {
     // The unresponsive datanodes may have more data. The namenode will try again, without datanodes that are dead.
     throw new Error(
       `${failed} of ${requested} datanodes do not respond, and the others may lack bytes of ${formatBlock(block)}`,
@@ -111,6 +115,7 @@ async function synchronize(
   command: RecoveringBlockProto,
   block: Block,
   candidates: readonly RecoveryCandidate[],
+  isNothingAcknowledged: boolean,
   options: RecoveryOptions,
 ): Promise<void> {
   const recoveryId = command.newGenStamp as GenerationStamp;
@@ -123,7 +128,7 @@ async function synchronize(
   };
   if (candidates.length === 0) {
     // None of the queried datanodes has data of the block. The namenode knows whether all datanodes were queried.
-    await options.commit({ ...result, newLength: 0, deleteBlock: true });
+    await options.commit({ ...result, newLength: 0, deleteBlock: true, rfsIsConclusive: isNothingAcknowledged });
     return;
   }
   const agreement = planRecovery(candidates, command.truncateBlock?.numBytes);

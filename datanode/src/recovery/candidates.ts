@@ -36,6 +36,11 @@ export interface RecoveryCandidates {
   readonly replicas: readonly RecoveryCandidate[];
   /** The number of datanodes that did not respond. */
   readonly failed: number;
+  /**
+   * True if a replica was still being written, and is empty. Its datanode has not restarted, so its pipeline has
+   * acknowledged nothing. A missing replica proves less, because it may have been lost with a disk or the power.
+   */
+  readonly hasEmptyRbw: boolean;
 }
 
 /**
@@ -47,22 +52,30 @@ export async function withRecoveryCandidates(
   members: readonly { readonly id: DatanodeIDProto; readonly command: RecoveringBlockProto }[],
   { log, clock, isSilent, peerFor }: RecoveryOptions,
   decide: (found: RecoveryCandidates) => Promise<void>,
-  suffice?: (replicas: readonly RecoveryCandidate[]) => boolean,
+  suffice?: (found: RecoveryCandidates) => boolean,
 ): Promise<void> {
   const peers = members.map((member) => ({ ...member, peer: peerFor(member.id) }));
   const pending = new Set(peers);
   /** By position in `members`. */
   const found: (RecoveryCandidate | undefined)[] = [];
-  const replicas = (): RecoveryCandidate[] => found.filter((each) => each !== undefined);
   let failed = 0;
+  const soFar = (): RecoveryCandidates => {
+    const current = found.filter((each) => each !== undefined);
+    return {
+      replicas: current.filter(({ info }) => info.lengthBytes > 0),
+      failed: failed + pending.size,
+      hasEmptyRbw:
+        members.every(({ command }) => !command.block.b.numBytes) &&
+        current.some(({ info }) => info.lengthBytes === 0 && info.originalState === 'RBW'),
+    };
+  };
   let isSuperseded = false;
   const responses = peers.map(async (member, at) => {
     const { id, command, peer } = member;
     const block = blockFromProto(command.block.b);
     try {
       const info = await peer.init(command);
-      if (info !== null && info.generationStamp >= block.generationStamp && info.lengthBytes > 0)
-        found[at] = { id, peer, info };
+      if (info !== null && info.generationStamp >= block.generationStamp) found[at] = { id, peer, info };
     } catch (error) {
       if (error instanceof FailureError && error.failure.code === 'RecoveryInProgressException') {
         isSuperseded = true;
@@ -81,12 +94,12 @@ export async function withRecoveryCandidates(
   let check: PeriodicTask | undefined;
   const sufficient = new Promise<void>((resolve) => {
     check = new PeriodicTask(clock, SILENCE_CHECK_MS, () => {
-      if ([...pending].every(({ id }) => isSilent(id.datanodeUuid)) && suffice?.(replicas())) resolve();
+      if ([...pending].every(({ id }) => isSilent(id.datanodeUuid)) && suffice?.(soFar())) resolve();
     }).runNow();
   });
   try {
     await Promise.race([Promise.all(responses), sufficient]).finally(() => check?.stop());
-    if (!isSuperseded) await decide({ replicas: replicas(), failed: failed + pending.size });
+    if (!isSuperseded) await decide(soFar());
   } finally {
     for (const { peer } of peers) peer.close();
   }

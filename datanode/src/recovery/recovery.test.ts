@@ -248,7 +248,7 @@ async function recoverGroup(t: TestContext, lengths: readonly number[], ackedByt
   const committed = await recover(nodes[0], { ...reversed, ecPolicy, blockIndices: Uint8Array.of(2, 1, 0) });
   const views = nodes.map(({ replicas }, index) => replicas.store.view(internalBlockId(blockGroupId(1), index)));
   return {
-    length: committed?.deleteBlock ? 'deleted' : committed?.newLength,
+    length: committed?.deleteBlock ? (committed.rfsIsConclusive ? 'deleted at once' : 'deleted') : committed?.newLength,
     holders: committed?.newTaragets.map(({ datanodeUuid }) =>
       nodes.findIndex(({ id }) => id.datanodeUuid === datanodeUuid),
     ),
@@ -277,7 +277,8 @@ test('the cells of a partial last stripe are not taken for a whole one', async (
 });
 
 test('a block group without a whole stripe is deleted, unless a silent datanode may complete one', async (t) => {
-  assert.equal((await recoverGroup(t, [1024, 500, 0])).length, 'deleted');
+  assert.equal((await recoverGroup(t, [1024, 500, 0])).length, 'deleted at once');
+  assert.equal((await recoverGroup(t, [500, 0, -1])).length, 'deleted at once');
   await assert.rejects(recoverGroup(t, [1024, 500, -1]), /1 datanodes that may have stripes/);
 });
 
@@ -312,5 +313,35 @@ test('a recovery goes on without a datanode only if it is silent and the others 
     clock.advance(30_000);
     await recovered;
     assert.deepEqual(lengths, [900]);
+  }
+});
+
+test('only an empty replica that is still being written proves that an unreachable datanode has nothing', async () => {
+  const ids = ['0', '1'].map((datanodeUuid) => ({ datanodeUuid }) as DatanodeIDProto);
+  const recoverWith = async (info: ReplicaRecoveryInfo | null, members = ids, knownBytes = 0) => {
+    let committed: CommitBlockSynchronizationRequestProto | undefined;
+    const recovering = command(members, 1, 1002);
+    recovering.block.b.numBytes = knownBytes;
+    await recoverBlock(recovering, {
+      log: silentLogger,
+      clock: systemClock,
+      isSilent: () => false,
+      peerFor: (id) => ({
+        init: async () => (id === ids[0] ? info : Promise.reject(new Error('unreachable'))),
+        update: () => assert.fail('updated'),
+        close: () => {},
+      }),
+      commit: async (request) => {
+        committed = request;
+      },
+    });
+    return [committed?.deleteBlock, committed?.rfsIsConclusive];
+  };
+  const empty = candidate('RBW', 0).info;
+  assert.deepEqual(await recoverWith(empty), [true, true]);
+  await assert.rejects(recoverWith(empty, ids, 100), /do not respond/);
+  for (const info of [null, candidate('RWR', 0).info, { ...empty, generationStamp: 1000 as GenerationStamp }]) {
+    await assert.rejects(recoverWith(info), /do not respond/);
+    assert.deepEqual(await recoverWith(info, ids.slice(0, 1)), [true, false]);
   }
 });

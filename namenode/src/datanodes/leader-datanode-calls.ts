@@ -51,7 +51,7 @@ export class LeaderOnlyDatanodeCalls {
       return;
     }
     const block = toBlockRef(request.block);
-    const refusal = request.deleteBlock ? this.refuseToDelete(block) : undefined;
+    const refusal = request.deleteBlock ? this.refuseToDelete(block, request.rfsIsConclusive === true) : undefined;
     if (refusal !== undefined) {
       sink.fail(refusal);
       return;
@@ -76,13 +76,15 @@ export class LeaderOnlyDatanodeCalls {
    * Decides whether to keep a block whose writer is gone, when none of the queried datanodes has data of it. HDFS drops
    * such a block. Here it is kept as long as a datanode that may have flushed data could come back, and permanently if
    * bytes of it are known to have been written. The file stays open, and its recovery is tried again.
+   * @param isConclusive true if the responses prove that no other datanode has flushed data
    */
-  private refuseToDelete(block: BlockRef): Failure | undefined {
+  private refuseToDelete(block: BlockRef, isConclusive: boolean): Failure | undefined {
     const { blocks, logger } = this.deps;
     const { awaited, dead } = blocks.expectedLocations(block.id);
     const absent = [...awaited, ...dead.map(({ datanode }) => datanode.name)];
     const facts = { block: block.id, writtenTo: absent };
     const knownBytes = recoverableBytes(blocks.inspect(block.id));
+    if (isConclusive && knownBytes === 0) return undefined;
     if (awaited.length === 0 && knownBytes === 0) {
       if (dead.length > 0) logger.warn('a block is abandoned, although its last bytes may be on dead datanodes', facts);
       return undefined;
