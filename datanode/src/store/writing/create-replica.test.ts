@@ -3,8 +3,10 @@ import { test } from 'node:test';
 import { checksumsOf } from '../content/chunk-checksums.js';
 import {
   asGenerationStamp,
+  createTestReplica,
   makeTestBlock,
   ReplicaStoreFixture,
+  readTestReplicaContent,
   seededBytes,
   TEST_CHECKSUM_FORMAT,
   TEST_REPLICA_OPTIONS,
@@ -26,3 +28,35 @@ test('a replica that joins a pipeline is reported before it is finalized, and ag
   await recoverRbw(store, makeTestBlock(1), asGenerationStamp(1002), 700, 700, new TestReplicaWriter(store.files));
   assert.deepEqual(events, ['receiving 1', 'receiving 1']);
 });
+
+for (const volumes of [1, 2]) {
+  test(`a replica that a power loss has shortened is replaced only by a longer copy: ${volumes} volumes`, async (t) => {
+    const fixture = await new ReplicaStoreFixture(volumes).start();
+    t.after(() => fixture.end());
+    const data = seededBytes(2000);
+    const write = (writer: TestReplicaWriter, lengthBytes: number) =>
+      writer.write(data.subarray(0, lengthBytes), checksumsOf(TEST_CHECKSUM_FORMAT, data.subarray(0, lengthBytes)));
+    const copy = async (announcedBytes: number, lengthBytes = announcedBytes) => {
+      const { store } = fixture;
+      const copier = new TestReplicaWriter(store.files);
+      const target = { ...TEST_REPLICA_OPTIONS, storageId: store.volumes.at(-1)!.storageId };
+      await createTemporary(store, makeTestBlock(1, 1001, announcedBytes), target, copier);
+      await write(copier, lengthBytes);
+      await copier.finish('joined');
+    };
+    const writer = await createTestReplica(fixture.store, makeTestBlock(1));
+    await write(writer, 700);
+    await writer.stop();
+    await assert.rejects(copy(2000), /already exists in state RBW/);
+    await fixture.crash();
+    await assert.rejects(copy(700), /already exists in state RWR/);
+    await assert.rejects(copy(2000, 600), /already exists in state RWR/);
+    assert.deepEqual(await readTestReplicaContent(fixture.store, 1), data.subarray(0, 700));
+    await copy(2000);
+    const next = new TestReplicaWriter(fixture.store.files);
+    await recoverRbw(fixture.store, makeTestBlock(1), asGenerationStamp(1002), 2000, 2000, next);
+    await next.stop();
+    await fixture.crash();
+    assert.deepEqual(await readTestReplicaContent(fixture.store, 1), data);
+  });
+}

@@ -3,6 +3,7 @@ import type { Block } from '../block.js';
 import type { ChecksumFormat } from '../disk/meta-header.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { StorageType } from '../volumes/volume.js';
+import { isSupersededBy } from './move-replica-files.js';
 import {
   assignReplicaWriter,
   openWritableFiles,
@@ -101,12 +102,15 @@ export async function createReplicaWithFiles(
   }
 }
 
-/** Refuses the copy unless every replica of the block here is older, and no later recovery needs it. */
+/** Refuses the copy unless it supersedes every replica of the block here, and no later recovery needs it. */
 function checkReplaceable(store: ReplicaStore, block: Block): void {
   const view = store.view(block.blockId);
   const open = store.openReplica(block.blockId);
   const recoveryId = open?.state === 'RUR' ? open.recoveryId : 0;
-  if (view !== null && (view.generationStamp >= block.generationStamp || recoveryId > block.generationStamp)) {
+  if (
+    view !== null &&
+    (!isSupersededBy(view, block.generationStamp, block.lengthBytes) || recoveryId > block.generationStamp)
+  ) {
     throw replicaAlreadyExistsError(block, view.state);
   }
   const copy = store.copyOf(block.blockId);

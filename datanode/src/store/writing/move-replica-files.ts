@@ -4,6 +4,7 @@ import { RollbackFailed, runFileOperations } from '../disk/file-operations.js';
 import { BACKGROUND_IO_CLIENT, type FileOperation, type FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { LockedBlock } from '../replica-store.js';
+import type { ReplicaView } from '../replica-view.js';
 import { replicaPaths, type UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
 import { syncReplica } from './fsync.js';
@@ -90,8 +91,8 @@ async function syncMove({ volume, blockId }: UnfinalizedReplica): Promise<void> 
 }
 
 /**
- * Makes a complete copy durable at its final location, and then removes the existing replica of the block, which must
- * be older. The namenode may delete the source of the copy as soon as the copy is reported. If a crash happens before
+ * Makes a complete copy durable at its final location, and then removes the existing replica of the block, which it
+ * must supersede. The namenode may delete the source of the copy as soon as the copy is reported. If a crash happens before
  * the copy's data is renamed, the old replica is unchanged, but there are also checksums that do not match it.
  * @param state the new state of the copy
  * @param staged the files of the copy, if they do not have the usual names
@@ -108,7 +109,7 @@ export async function installReplicaCopy(
   locked.assertCovers(copy);
   const old = store.view(blockId);
   const isWritten = (store.openReplica(blockId)?.owner ?? null) !== null;
-  if (old !== null && (isWritten || old.generationStamp >= generationStamp)) {
+  if (old !== null && (isWritten || !isSupersededBy(old, generationStamp, copy.onDiskBytes))) {
     throw replicaAlreadyExistsError({ ...copy, poolId: store.poolId, lengthBytes: copy.onDiskBytes }, old.state);
   }
   const directory = state === 'RBW' ? volume.directories.rbw : volume.finalizedPath(blockId);
@@ -118,7 +119,8 @@ export async function installReplicaCopy(
   await syncReplica(files, from, state === 'FINALIZED' && staged === undefined ? BACKGROUND_IO_CLIENT : undefined);
   requireHealthyVolume(volume);
   const move = () => moveTemporaryFiles(files, from, to);
-  await (state === 'RBW' ? move() : volume.intoFinalized(blockId, move));
+  if (oldPaths?.meta === to.meta) await extendInRbw(files, volume, from, to);
+  else await (state === 'RBW' ? move() : volume.intoFinalized(blockId, move));
   if (old !== null) locked.forget(old);
   if (state === 'FINALIZED') locked.keepFinalized(copy);
   else {
@@ -130,11 +132,27 @@ export async function installReplicaCopy(
   if (old.volume !== volume) store.events.deleted(blockId, old.generationStamp, old.volume);
   try {
     if (oldPaths.data !== to.data) await files.remove(oldPaths.data);
-    await files.remove(oldPaths.meta);
+    if (oldPaths.meta !== to.meta) await files.remove(oldPaths.meta);
   } catch (error) {
     // The copy is complete anyway, and the next scan removes the old files.
     store.diskError(old.volume, error as Error);
   }
+}
+
+/**
+ * True if a complete copy with this stamp and length may replace the replica: the replica is older, or it is a prefix of
+ * the copy that a power loss has left.
+ */
+export function isSupersededBy(old: ReplicaView, stamp: GenerationStamp, lengthBytes: number): boolean {
+  if (old.generationStamp !== stamp) return old.generationStamp < stamp;
+  return old.state === 'RWR' && old.lengthBytes < lengthBytes;
+}
+
+/** Renames a copy over its own prefix. The data is first, because the old checksums still match its beginning. */
+async function extendInRbw(files: FileSystem, volume: Volume, from: ReplicaPaths, to: ReplicaPaths): Promise<void> {
+  await files.rename(from.data, to.data);
+  await volume.syncRbw();
+  await files.rename(from.meta, to.meta);
 }
 
 /** Throws if the volume has failed. A replica on it must not be registered again, or cause another to be deleted. */
