@@ -13,6 +13,7 @@ interface Source<Node> {
   readonly node: Node;
   /** The start times of its running requests in monotonic ms, oldest first. */
   readonly running: number[];
+  responses: number;
   errors: number;
   /** How often a datanode that was tried later responded instead, because this one was slower or had failed. */
   losses: number;
@@ -23,16 +24,21 @@ interface Source<Node> {
  * to the next datanode, and the first response is used (hedged requests; Dean and Barroso, "The Tail at Scale"). New
  * requests go to the datanodes with the fewest losses. A datanode that is overdue itself gets no hedged request: if all
  * are slow, as under a bandwidth limit, that would only make them slower.
+ *
+ * A datanode gets one request at first, and one more at a time for each response (slow start). So even a few requests
+ * are divided by speed.
  */
 export class ReplicaPullSourceSelector<Node> {
   private readonly sources: readonly Source<Node>[];
   private readonly clock: Clock;
   private readonly signal: AbortSignal;
+  /** Resumes the requests that wait for a datanode with room, oldest first. */
+  private readonly waiting: (() => void)[] = [];
   private lastMs = ASSUMED_MS;
 
   /** @param signal aborts all requests */
   constructor(nodes: readonly Node[], clock: Clock, signal: AbortSignal) {
-    this.sources = nodes.map((node) => ({ node, running: [], errors: 0, losses: 0 }));
+    this.sources = nodes.map((node) => ({ node, running: [], responses: 0, errors: 0, losses: 0 }));
     this.clock = clock;
     this.signal = signal;
   }
@@ -48,6 +54,7 @@ export class ReplicaPullSourceSelector<Node> {
    */
   async request<T>(request: (node: Node, signal: AbortSignal) => Promise<T>): Promise<T> {
     const { clock, signal } = this;
+    while (!signal.aborted && this.withRoom().length === 0) await new Promise<void>((wake) => this.waiting.push(wake));
     signal.throwIfAborted();
     const ended = new AbortController();
     const requested: Source<Node>[] = [];
@@ -66,10 +73,14 @@ export class ReplicaPullSourceSelector<Node> {
           hedgedMs = beganMs;
           running++;
           datanode.running.push(beganMs);
-          const release = () => datanode.running.splice(datanode.running.indexOf(beganMs), 1);
+          const release = (): void => {
+            datanode.running.splice(datanode.running.indexOf(beganMs), 1);
+            for (const wake of this.waiting.splice(0)) wake();
+          };
           const onResponse = (response: T): void => {
             release();
             if (ended.signal.aborted) return;
+            datanode.responses++;
             this.lastMs = clock.monotonicMs() - beganMs;
             for (const loser of earlier) loser.losses++;
             resolve(response);
@@ -87,12 +98,22 @@ export class ReplicaPullSourceSelector<Node> {
           if (this.isOverdue(hedgedMs)) requestNext(undefined, timely);
         }).start();
         signal.addEventListener('abort', () => reject(signal.reason), { signal: ended.signal });
-        requestNext(new Error('no source datanode is left'));
+        requestNext(new Error('no source datanode is left'), this.withRoom());
       });
     } finally {
       hedging?.stop();
       ended.abort();
     }
+  }
+
+  /** The datanodes with the fewest losses that may get another request. All of them if none is usable any more. */
+  private withRoom(): readonly Source<Node>[] {
+    const first = best(this.sources, []);
+    if (first === undefined) return this.sources;
+    return this.sources.filter(
+      ({ errors, losses, running, responses }) =>
+        errors < MAX_ERRORS && losses === first.losses && running.length <= responses,
+    );
   }
 
   private isOverdue(beganMs: number): boolean {
