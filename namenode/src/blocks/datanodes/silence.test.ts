@@ -97,6 +97,8 @@ test('only readers get a block group without its silent datanodes, and only whil
     (['read', 'list', 'repair'] as const).map(
       (purpose) => cluster.blocks.locations(id, undefined, purpose)?.storages.length,
     );
+  cluster.silence(6000, 4);
+  assert.deepEqual(counts(), [5, 5, 5], 'the reader needs no parity yet');
   cluster.silence(6000, 0);
   assert.deepEqual(counts(), [4, 5, 5]);
   cluster.silence(6000, 0, 1);

@@ -99,7 +99,7 @@ export class BlockLocator {
 
   /**
    * A reader waits for each listed data block before it decodes, so order cannot steer it. It keeps its locations for
-   * long, so silent datanodes are omitted only if it can still lose another internal block.
+   * long, so silent datanodes are omitted only if it would wait for one, and can still lose another internal block.
    */
   private withoutSilent(slot: number, found: InternalBlockLocation[]): InternalBlockLocation[] {
     const { map, config, topology } = this.deps;
@@ -108,7 +108,9 @@ export class BlockLocator {
     const useful = new Set(
       responsive.map(({ blockIndex }) => blockIndex).filter((index) => map.internalLength(slot, index) > 0),
     );
-    return useful.size > countNonEmptyDataBlocks(map.codingOf(slot)!, map.lengthOf(slot)) ? responsive : found;
+    const dataBlocks = countNonEmptyDataBlocks(map.codingOf(slot)!, map.lengthOf(slot));
+    const mustDecode = [...useful].filter((index) => index < dataBlocks).length < dataBlocks;
+    return mustDecode && useful.size > dataBlocks ? responsive : found;
   }
 
   private ofGroup(found: InternalBlockLocation[], corrupt: boolean): BlockLocations {
