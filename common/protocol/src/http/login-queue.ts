@@ -3,6 +3,8 @@ import type { FairWorkQueue } from '@rfs/base/collections';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '../exceptions/index.js';
 
+const TOO_MANY_LOGINS = failure('RetriableException', 'Too many logins at once. Try again later');
+
 /**
  * Runs the check of a credential when it is the turn of the caller's address. Returns RetriableException if the queue is
  * full, or if the caller has disconnected while it waited.
@@ -13,11 +15,12 @@ export function queueLogin<T>(
   { socket }: IncomingMessage,
   check: () => Promise<T | Failure>,
 ): Promise<T | Failure> {
-  return new Promise((resolve) =>
-    queue.submit(address, {
-      isWanted: () => !socket.destroyed,
-      start: (finished) => resolve(check().finally(finished)),
-      drop: () => resolve(failure('RetriableException', 'Too many logins at once. Try again later')),
-    }),
-  );
+  return queue
+    .run(
+      address,
+      () => !socket.destroyed,
+      check,
+      () => TOO_MANY_LOGINS,
+    )
+    .catch((error) => (error === TOO_MANY_LOGINS ? TOO_MANY_LOGINS : Promise.reject(error)));
 }

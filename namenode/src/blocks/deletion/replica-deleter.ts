@@ -1,4 +1,5 @@
 import { assert } from '@rfs/base/assert';
+import { IdToIntMap, RecentMap } from '@rfs/base/collections';
 import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { BlockManagerConfig } from '../config.js';
@@ -13,7 +14,10 @@ import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import { BlockSlotSet } from '../map/slot-collections.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import { type BlockRef, BlockState } from '../types.js';
-import { RecentlyRemovedBlocks } from './removed-blocks.js';
+
+/** Between one and two times this many removed blocks are remembered, in at most 50 MB off the heap. */
+const REMOVED_BLOCKS = 1_000_000;
+
 import { isInternalBlockRedundant } from './surplus-internal-blocks.js';
 
 /** Limits the number of outdated queue entries that are skipped for one heartbeat response. */
@@ -35,7 +39,11 @@ export class ReplicaDeleter {
   deletedBytes = 0;
   /** The blocks of the files that fsck is deleting or replacing. */
   private readonly trashedOnRemoval = new BlockSlotSet();
-  private readonly removed = new RecentlyRemovedBlocks();
+  /**
+   * The blocks that the log has removed most recently. Their replicas can be reported afterwards: by a pipeline or a copy
+   * that was still running, by a datanode that was down, or because a deletion command was lost with its leader.
+   */
+  private readonly removed = new RecentMap<BlockId, number>(REMOVED_BLOCKS, () => new IdToIntMap());
   private readonly counts = new ReplicaCounts();
   private readonly deps: Deps;
 
@@ -51,7 +59,7 @@ export class ReplicaDeleter {
 
   /** Records that a committed entry is removing the block, so that replicas that are reported later bypass the trash. */
   rememberRemoval(slot: number): void {
-    if (!this.trashedOnRemoval.has(slot)) this.removed.add(this.deps.map.idOf(slot));
+    if (!this.trashedOnRemoval.has(slot)) this.removed.set(this.deps.map.idOf(slot), 0);
   }
 
   /**
@@ -110,7 +118,7 @@ export class ReplicaDeleter {
       map.slotOf(owningBlockId(id)) < 0 && (status.federation !== undefined || !stamps.isUnissued(stamp)),
       `blk_${idToText(id)}_${stamp} is not an orphan`,
     );
-    const wasRemoved = this.removed.has(owningBlockId(id));
+    const wasRemoved = this.removed.get(owningBlockId(id)) !== undefined;
     datanode.invalidates.push(id, stamp, wasRemoved ? ReplicaDeletionReason.REMOVED : ReplicaDeletionReason.UNKNOWN);
   }
 

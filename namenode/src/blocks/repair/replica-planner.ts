@@ -5,7 +5,7 @@ import { networkDistance, type Topology } from '../datanodes/topology.js';
 import { datanodeLoadWeight, weightedRandomSortKey } from '../datanodes/weights.js';
 import { ReconstructionPriority } from '../health/priorities.js';
 import { ReplicaCounts, storagesCountedForRackSpread } from '../health/replica-counts.js';
-import { type BlockMap, isGoodReplica } from '../map/block-map.js';
+import { type BlockMap, isGoodReplica, type MappedReplica } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement } from '../placement/index.js';
 import type { RandomSource } from '../types.js';
@@ -38,8 +38,11 @@ export class ReplicaRepairPlanner {
 
   plan(slot: number, avoided: readonly Datanode[]): RepairPlan | RepairWaitReason {
     const { map, config, placement, repairs, tasks, pulls } = this.deps;
-    const sources = this.sources(slot);
-    if (typeof sources === 'string') return sources;
+    const readable = map.replicasOf(slot).filter((one) => isGoodReplica(one) && isStorageReadable(one.bits));
+    const responding = readable.filter(({ storage }) => tasks.responds(storage.datanode));
+    if (responding.length === 0) return 'no source';
+    const sources = this.rankSources(slot, responding);
+    if (sources.length === 0) return 'busy source';
     const source = sources[0] as Datanode;
     const expected = map.replicationOf(slot);
     const counts = this.counts.count(map, slot);
@@ -58,8 +61,8 @@ export class ReplicaRepairPlanner {
     const targets = source.isRfs && isEndangered ? pipeline.slice(-1) : pipeline;
     if (lacking <= 0 && placement.policy.missingRacks(spread.concat(targets), expected) >= wanted) return 'no target';
     // The target may follow from the source's rack, so the same pairs would otherwise fail for ever.
-    const senders = repairs.failureCount(slot) > 0 ? this.sources(slot, targets[0]!.datanode) : sources;
-    return typeof senders === 'string' ? senders : this.planCopy(slot, senders, targets);
+    const senders = repairs.failureCount(slot) > 0 ? this.rankSources(slot, responding, targets[0]!.datanode) : sources;
+    return senders.length === 0 ? 'busy source' : this.planCopy(slot, senders, targets);
   }
 
   /** Copies from the source that is nearest to the first target, and after a failure from any. */
@@ -78,11 +81,8 @@ export class ReplicaRepairPlanner {
    * datanodes may have been shut down, so they are only used when there are no others, not even busy ones
    * (chooseSourceDatanodes). The failures with `target` count before all others.
    */
-  private sources(slot: number, target?: Datanode): Datanode[] | RepairWaitReason {
-    const { map, random, status, repairs, tasks } = this.deps;
-    const readable = map.replicasOf(slot).filter((one) => isGoodReplica(one) && isStorageReadable(one.bits));
-    const responding = readable.filter(({ storage }) => tasks.responds(storage.datanode));
-    if (responding.length === 0) return 'no source';
+  private rankSources(slot: number, responding: MappedReplica[], target?: Datanode): Datanode[] {
+    const { random, status, repairs, tasks } = this.deps;
     const attempts = repairs.failedAttempts(slot);
     const withTarget = attempts.filter((attempt) => attempt.target === target);
     const candidates = leastFailedSources(attempts, leastFailedSources(withTarget, responding));
@@ -94,6 +94,6 @@ export class ReplicaRepairPlanner {
       const weight = datanodeLoadWeight(this.deps, datanode, status.nowMs) / (1 + datanode.sendWindow.utilization);
       ranked.push({ datanode, rank: weightedRandomSortKey(weight, random) });
     }
-    return ranked.length === 0 ? 'busy source' : ranked.sort((a, b) => a.rank - b.rank).map(({ datanode }) => datanode);
+    return ranked.sort((a, b) => a.rank - b.rank).map(({ datanode }) => datanode);
   }
 }

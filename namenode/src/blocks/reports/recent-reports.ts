@@ -1,3 +1,4 @@
+import { RecentMap } from '@rfs/base/collections';
 import type { BlockId } from '@rfs/base/ids';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import type { DatanodeStorageInfo } from '../datanodes/datanode.js';
@@ -14,8 +15,7 @@ const STATES = { RECEIVING: ReplicaState.RBW, RECEIVED: ReplicaState.FINALIZED, 
  * the source nameservice has read the block's locations and before this node has applied the import.
  */
 export class RecentIncrementalReports {
-  private newer = new Map<BlockId, PendingDatanodeMessage[]>();
-  private older = new Map<BlockId, PendingDatanodeMessage[]>();
+  private readonly byBlock = new RecentMap<BlockId, PendingDatanodeMessage[]>(GENERATION_BLOCKS);
 
   add(
     storage: DatanodeStorageInfo,
@@ -26,14 +26,11 @@ export class RecentIncrementalReports {
     const at = messages.findIndex((other) => other.id === id && other.storage === storage);
     if (at >= 0) messages.splice(at, 1);
     messages.push({ id, storage, storageIndex: storage.index, stamp, lengthBytes, state: STATES[status], fingerprint });
-    this.newer.set(block, messages);
-    if (this.newer.size < GENERATION_BLOCKS) return;
-    this.older = this.newer;
-    this.newer = new Map();
+    this.byBlock.set(block, messages);
   }
 
   /** The recent reports about a block, oldest first. */
   of(block: BlockId): PendingDatanodeMessage[] {
-    return this.newer.get(block) ?? this.older.get(block) ?? [];
+    return this.byBlock.get(block) ?? [];
   }
 }
