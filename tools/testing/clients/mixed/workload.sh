@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # workload.sh [SEED [ROUNDS]]: all features at once, against a model of the bytes (tools/testing/src/mixed). rfs's client,
 # Hadoop's, WebHDFS and S3 write files that are striped, converted, compressed, shared, encrypted, cached and in snapshots, while
-# daemons are killed and replicas damaged. The bits of the seed choose the cluster:
+# daemons are killed, stopped and paused, and replicas damaged. The bits of the seed choose the cluster:
 #   1 a mount   2 a secure cluster   4 two nameservices with moves   8 PostgreSQL   16 placement on the ring
 # With 8 and 16, the store is the stand-in for TiKV. ROUNDS may be minutes, such as 120m: bench/src/cluster/long-run.ts does that.
 # With ROUNDS such as 5cuts, each daemon has its own file system (DISK_FS) on a loop device, and each round ends in a real power cut.
@@ -45,7 +45,7 @@ if has 2; then
 fi
 
 while read -ra command; do "$rfs" "${command[@]}" > said 2>&1 || wrong "rfs ${command[*]}: $(cat said)"; done << END
-fs -mkdir -p $(echo /mixed/{plain,lz4,both/rs,xor,snap/rs,ruled,zone})
+fs -mkdir -p $(echo /mixed/{plain,lz4,both/rs,xor,snap/rs,ruled,zone,logs})
 key create mixed
 crypto -createZone -keyName mixed -path /mixed/zone
 fs -mkdir /mixed/zone/rs

@@ -16,6 +16,7 @@ import {
   WorkloadCheckError,
 } from './model.js';
 import type { FileAccessAdapter } from './protocols.js';
+import { readAllReplicas } from './replicas.js';
 import type { MixedWorkloadContext } from './run.js';
 
 /** The directories that workload.sh gives a quota. */
@@ -32,7 +33,9 @@ export async function checkClusterAgainstModel(
     const { name, read } = pick(random, protocols);
     assertSameBytes('a read', path, await run.read(path), bytes);
     assertSameBytes(`a read by ${name}`, path, await run.retrying(() => read(path)), bytes);
-    await checkChecksum(run, path, pick(random, [bytes.length, random.below(bytes.length + 1)]));
+    const stored = path.startsWith(ENCRYPTION_ZONE_PATH) ? await run.read(path, true) : bytes;
+    await checkChecksum(run, path, stored.subarray(0, pick(random, [bytes.length, random.below(bytes.length + 1)])));
+    await checkReplicas(run, path, stored);
     await checkParity(run, path);
   }
   for (const directory of WITH_QUOTA) await run.eventually(() => quotaProblem(run, directory));
@@ -114,11 +117,21 @@ function fileName({ b, blockIndices }: LocatedBlockProto, location: number): str
   return `blk_${index === undefined ? b.blockId : BigInt(-b.blockId - 1 + index) - 2n ** 63n}`;
 }
 
-async function checkChecksum(run: MixedWorkloadContext, path: string, lengthBytes: number): Promise<void> {
+/** @param stored the bytes of the file as the datanodes have them */
+async function checkReplicas(run: MixedWorkloadContext, path: string, stored: Buffer): Promise<void> {
+  for (const { block, datanode, bytes } of await run.retrying(() => readAllReplicas(run.dfs, path))) {
+    const { offset, b } = block;
+    const how = `the replica of block ${b.blockId} on port ${datanode.xferPort}`;
+    assertSameBytes(how, path, bytes, stored.subarray(offset, offset + (b.numBytes ?? 0)));
+  }
+}
+
+/** @param prefix the first bytes of the file as the datanodes have them */
+async function checkChecksum(run: MixedWorkloadContext, path: string, prefix: Buffer): Promise<void> {
+  const lengthBytes = prefix.length;
   if (lengthBytes === 0) return;
-  const stored = path.startsWith(ENCRYPTION_ZONE_PATH) ? await run.read(path, true) : run.model.bytesOf(path);
   const { bytes } = await run.retrying(() => run.dfs.fileChecksum(path, { mode: 'COMPOSITE_CRC', lengthBytes }));
-  if (Buffer.from(bytes).readUInt32BE() === crc32c(stored.subarray(0, lengthBytes)) >>> 0) return;
+  if (Buffer.from(bytes).readUInt32BE() === crc32c(prefix) >>> 0) return;
   throw new WorkloadCheckError(`the checksum of the first ${lengthBytes} bytes of ${path} is wrong`);
 }
 

@@ -1,5 +1,16 @@
-import { closeSync, fstatSync, openSync, readdirSync, readSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  readdirSync,
+  readSync,
+  rmSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Random } from '@rfs/base/env';
 import { EC_CONVERSIONS_DIRECTORY } from '@rfs/protocol/attributes';
 import { DatanodeInfoProto_AdminState as AdminState } from '@rfs/protocol/messages';
@@ -7,6 +18,7 @@ import {
   type ClusterDescription,
   isProcessAlive,
   killHard,
+  requestProcessStop,
   resumeProcess,
   runRfs,
   suspendProcess,
@@ -14,12 +26,22 @@ import {
 import { pick } from './model.js';
 import type { MixedWorkloadContext } from './run.js';
 
-const KINDS = ['kill', 'flip', 'flip', 'freeze', 'lose', 'decommission'] as const;
+const KINDS = ['decommission', 'freeze', 'pause', 'stop', 'flip', 'kill', 'power', 'flip', 'lose'] as const;
 const REPLICAS_AT_ONCE = 4;
 /** A freeze must end by itself: curl waits without a timeout when WebHDFS redirects it to the frozen datanode. */
 const MAX_FREEZE_MS = 90_000;
 /** Three times rfs.conversion.grace, as workload.sh sets it. */
 const ABANDONED_MS = 30_000;
+
+/** Pauses end before and after a datanode is silent (6 s) and a client times out (8 s, as workload.sh sets it). */
+const MAX_PAUSE_MS = 12_000;
+/** The most bytes that an unfinished replica loses with the power. */
+const MAX_UNSYNCED_BYTES = 6000;
+
+interface Daemon {
+  readonly id: string;
+  readonly pid: number;
+}
 
 interface FlippedByte {
   readonly path: string;
@@ -41,8 +63,8 @@ export function replicaFiles(directory: string): string[] {
 }
 
 /**
- * The faults of one round. They all hit one datanode, so they stay within the redundancy of every file. Now and then a
- * leader is killed too. `rfs up` restarts what is killed.
+ * The faults of one round. Except for pauses, they all hit one datanode, so they stay within the redundancy of every
+ * file. Now and then a leader is ended too. `rfs up` restarts what has exited.
  */
 export class FaultInjector {
   private readonly run: MixedWorkloadContext;
@@ -76,6 +98,9 @@ export class FaultInjector {
         if (random.below(this.run.isLong ? 3 : 8) === 0) await this.killLeader();
         if (kind === 'kill' || (!freezes && random.below(6) === 0)) this.kill('datanode', this.victim);
         if (kind === 'flip' || kind === 'lose') for (let n = 0; n < REPLICAS_AT_ONCE; n++) this.damageReplica();
+        if (kind === 'pause') await this.pauseSome();
+        if (kind === 'stop') await this.stopVictim();
+        if (kind === 'power') this.cutPower();
       }
     } finally {
       clearTimeout(timeout);
@@ -109,24 +134,73 @@ export class FaultInjector {
     }
   }
 
-  /** A leader that is spared transfers its leadership instead. */
+  /** A leader that is spared transfers its leadership instead. In a round with stops, it ends in order. */
   private async killLeader(): Promise<void> {
     const { namenodes } = this.run.daemons;
     const leaders = namenodes.filter(({ state }) => state === 'active');
     if (leaders.length === 0 || !namenodes.every(isRunning)) return;
     const leader = pick(this.random, leaders);
-    if (!this.isSpared(leader)) return this.kill('leader', leader);
+    if (!this.isSpared(leader) && this.kind !== 'stop') return this.kill('leader', leader);
+    if (!this.isSpared(leader) && this.random.below(2) === 0) return this.stop('leader', leader);
     const { code } = await runRfs(['haadmin', '-transitionToStandby', leader.id]);
     this.run.note('leadership transferred', `${leader.id}: exit code ${code}`);
   }
 
-  private kill(role: string, daemon: { readonly id: string; readonly pid: number }): void {
+  private kill(role: string, daemon: Daemon): void {
     if (!isRunning(daemon) || this.isSpared(daemon)) return;
     killHard(daemon.pid);
     this.run.note(`${role} killed`, daemon.id);
   }
 
-  private isSpared({ id }: { readonly id: string }): boolean {
+  private stop(role: string, daemon: Daemon): void {
+    if (!isRunning(daemon) || this.isSpared(daemon)) return;
+    requestProcessStop(daemon.pid);
+    this.run.note(`${role} stopped`, daemon.id);
+  }
+
+  /** Stops the victim by SIGTERM, or as in a rolling upgrade. */
+  private async stopVictim(): Promise<void> {
+    const { victim } = this;
+    if (this.isSpared(victim) || this.random.below(2) === 0) return this.stop('datanode', victim);
+    const { code } = await runRfs(['dfsadmin', '-shutdownDatanode', victim.ipc, 'upgrade']);
+    this.run.note('datanode shut down for an upgrade', `${victim.id}: exit code ${code}`);
+  }
+
+  /** Pauses some daemons for seconds. A long run measures latency, so it pauses only the victim. */
+  private async pauseSome(): Promise<void> {
+    const { run, random } = this;
+    const { namenodes, datanodes } = run.daemons;
+    const scopes: [string, readonly Daemon[]][] = [
+      ['datanode', [this.victim]],
+      ['datanode', [this.victim]],
+      ['leaders', namenodes.filter(({ state }) => state === 'active')],
+      ['all namenodes', namenodes],
+      ['all datanodes', datanodes],
+      ['all daemons', [...namenodes, ...datanodes]],
+    ];
+    const [scope, daemons] = pick(random, run.isLong ? scopes.slice(0, 1) : scopes);
+    const pauseMs = random.below(MAX_PAUSE_MS);
+    run.note(`${scope} paused`, `for ${pauseMs} ms`);
+    for (const { pid } of daemons.filter(isRunning)) suspendProcess(pid);
+    await sleep(pauseMs);
+    for (const { pid } of daemons.filter(isRunning)) resumeProcess(pid);
+  }
+
+  /** Kills the victim, and leaves its disks as after a reboot in which unfinished replicas have lost their ends. */
+  private cutPower(): void {
+    const { victim } = this;
+    if (!isRunning(victim) || this.isSpared(victim)) return;
+    suspendProcess(victim.pid);
+    for (const path of replicaFiles(victim.dir).filter((each) => each.includes('/rbw/'))) {
+      const lostBytes = this.random.below(MAX_UNSYNCED_BYTES);
+      withFile(path, (file) => ftruncateSync(file, Math.max(0, fstatSync(file).size - lostBytes)));
+      writeFileSync(join(path.slice(0, path.indexOf('/BP-')), 'rfs-boot-id'), 'an earlier boot');
+      this.run.note('replica shortened', path);
+    }
+    this.kill('datanode', victim);
+  }
+
+  private isSpared({ id }: Daemon): boolean {
     const { namenodes, datanodes } = this.run.daemons;
     return this.run.isLong && (id === namenodes[0]?.id || id === datanodes[0]?.id);
   }
@@ -163,7 +237,7 @@ export class FaultInjector {
   }
 }
 
-function isRunning({ pid }: { readonly pid: number }): boolean {
+function isRunning({ pid }: Daemon): boolean {
   return pid > 0 && isProcessAlive(pid);
 }
 

@@ -1,21 +1,24 @@
 // The mixed workload, on the cluster that tools/testing/clients/mixed/workload.sh has prepared:
 //   node main.js SEED ROUNDS CLUSTER_DIRECTORY WEBHDFS_LOGIN MOUNT_DIRECTORY JAVA_COMMAND...
-// A user, an operator and faults run at once, in rounds. After each round the cluster must heal and equal the model.
+// A user, writers of logs, an operator and faults run at once, in rounds. After each round the cluster must heal and equal the model.
 // The seed fixes the choices, but not the timing. MOUNT_DIRECTORY may be empty. ROUNDS is a number, or the minutes of
 // a long run, such as 120m, or a number of rounds that each end in a power cut, such as 5cuts. These need UP_PID.
 import { seededRandom } from '@rfs/base/system';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { checkClusterAgainstModel, deleteAllAndCheckNoReplicas } from './checks.js';
 import { FaultInjector } from './faults.js';
+import { LogWriter } from './log-writer.js';
 import { WorkloadCheckError } from './model.js';
 import { runRandomAdminCommand } from './operator.js';
 import { PowerCutInjector } from './power-cuts.js';
-import { hadoopClientAdapter, mountAdapter, s3Adapter, webHdfsAdapter } from './protocols.js';
+import { hadoopClientAdapter, mountAdapter, s3Adapter, startHadoopClient, webHdfsAdapter } from './protocols.js';
 import { MixedWorkloadContext } from './run.js';
 import { WorkloadUser } from './user.js';
 
 /** The operations of the user in one round. It is a count, so that a busy machine does not test less. */
 const STEPS = 100;
+/** The number of logs that are open at a time. */
+const LOGS = 2;
 /** The most operations before a power cut. The disks are synced before one of them. */
 const STEPS_TO_CUT = 24;
 
@@ -25,8 +28,9 @@ const random = seededRandom(seed);
 // The other protocols change files too, so this client must see more than its own changes.
 const dfs = openClient(findClientConfig({ environment: process.env }), { linearizableReads: true });
 const run = new MixedWorkloadContext(dfs, directory, rounds.endsWith('m'));
+const hadoop = startHadoopClient(java);
 const protocols = [
-  hadoopClientAdapter(java),
+  hadoopClientAdapter(hadoop),
   webHdfsAdapter(run, webLogin),
   s3Adapter(AWS_ENDPOINT_URL, `${AWS_ACCESS_KEY_ID}:${AWS_SECRET_ACCESS_KEY}`),
   ...(mounted === '' ? [] : [mountAdapter(mounted)]),
@@ -46,6 +50,10 @@ async function playRound(round: number): Promise<void> {
     (async () => {
       while (shouldContinue) await runRandomAdminCommand(run, operator);
     })(),
+    ...Array.from({ length: LOGS }, (_, at) => {
+      const name = `log${round}-${at}`;
+      return new LogWriter(run, random.fork(name), hadoop, name).work(() => shouldContinue);
+    }),
     faults.inject(() => shouldContinue),
   ];
   // A datanode that is frozen must be resumed before a WorkloadCheckError ends this process.

@@ -20,17 +20,23 @@ export interface FileAccessAdapter {
   lengthOf?(path: string): Promise<number>;
 }
 
-/** Hadoop's client in one JVM, which ends with this process. `command` starts Files.java. */
-export function hadoopClientAdapter(command: readonly string[]): FileAccessAdapter {
+/** Makes a call of Files.java, after those that were made before. Throws if it fails. */
+export type HadoopClient = (verb: string, path: string, bytes?: Buffer) => Promise<Buffer>;
+
+/** Starts Hadoop's client in one JVM, which ends with this process. `command` starts Files.java. */
+export function startHadoopClient(command: readonly string[]): HadoopClient {
   const child = spawn(command[0] as string, command.slice(1), { stdio: ['pipe', 'pipe', 'inherit'] });
   process.once('exit', () => child.kill('SIGKILL'));
   const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
-  const send = async (verb: string, path: string, bytes: Buffer = Buffer.alloc(0)): Promise<Buffer> => {
+  return async (verb, path, bytes = Buffer.alloc(0)) => {
     child.stdin.write(`${verb} ${path} ${bytes.toString('base64')}\n`);
     const { value = '!The JVM has ended' } = await answers.next();
     if (!value.startsWith('=')) throw new Error(value.slice(1));
     return Buffer.from(value.slice(1), 'base64');
   };
+}
+
+export function hadoopClientAdapter(send: HadoopClient): FileAccessAdapter {
   return {
     name: 'Hadoop',
     read: (path) => send('read', path),
