@@ -1,9 +1,15 @@
 // A writer excludes each datanode that has left its pipeline for the rest of the block (DataStreamer.failed), and one that
 // has failed in the setup of a new block for ten minutes (DataStreamer.excludedNodes). If the namenode always obeyed, a
 // long-lived log would run out of datanodes in a rolling restart, or in a series of pauses.
+import type { Clock } from '@rfs/base/env';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { RequestOf } from '@rfs/protocol/service';
-import type { PlacementDeps } from './placement.js';
+import type { BlockManager } from '../../blocks/index.js';
+
+interface Deps {
+  readonly blocks: BlockManager;
+  readonly clock: Clock;
+}
 
 /** A restart may take 30 s after a stop of up to 8 s. A follower waits 60 s for a call that it has forwarded. */
 const RETURN_TIMEOUT_MS = 40_000;
@@ -15,7 +21,7 @@ const EXCLUSION_EXPIRY_MS = 600_000;
  * fails again, the writer adds its newer description, so it is offered only once for each return.
  */
 export function currentExclusions(
-  { blocks, clock }: PlacementDeps,
+  { blocks, clock }: Deps,
   excludes: readonly DatanodeInfoProto[],
 ): DatanodeInfoProto[] {
   const wallMinusMonotonicMs = clock.nowMs() - clock.monotonicMs();
@@ -31,10 +37,7 @@ export function currentExclusions(
  * Like {@link currentExclusions}, for a new block. Here Hadoop's client keeps its first description of a datanode that
  * fails again. So an exclusion also stays if the datanode is away again, or if it must have been renewed since the return.
  */
-export function currentNewBlockExclusions(
-  deps: PlacementDeps,
-  excludes: readonly DatanodeInfoProto[],
-): DatanodeInfoProto[] {
+export function currentNewBlockExclusions(deps: Deps, excludes: readonly DatanodeInfoProto[]): DatanodeInfoProto[] {
   const current = new Set(currentExclusions(deps, excludes));
   return excludes.filter((info) => {
     if (current.has(info)) return true;
@@ -48,7 +51,7 @@ export function currentNewBlockExclusions(
  * @param arrivedMs when the call arrived, in monotonic ms
  */
 export function expectsReturn(
-  { blocks, clock }: PlacementDeps,
+  { blocks, clock }: Deps,
   { excludes, existings }: Pick<RequestOf<'getAdditionalDatanode'>, 'excludes' | 'existings'>,
   arrivedMs: number,
 ): boolean {
