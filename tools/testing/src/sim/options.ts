@@ -46,6 +46,8 @@ export interface SimOptions {
   readonly minBlockBytes?: number;
   /** The limits of writers' leases, if they are not the short ones of the simulator. */
   readonly leases?: { readonly softMs: number; readonly hardMs: number };
+  /** Only the product's datanodes check them. */
+  readonly blockTokens?: boolean;
   readonly clients?: number;
   /** Average pause of a client between two jobs, in ms. */
   readonly thinkMs?: number;

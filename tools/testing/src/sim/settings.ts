@@ -1,4 +1,5 @@
 import { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from '@rfs/namenode/blocks';
+import type { BlockTokenSettings } from '@rfs/namenode/clients';
 import { HOT_STORAGE_POLICY } from '@rfs/namenode/namespace';
 import type { ServiceConfig } from '@rfs/namenode/node';
 
@@ -87,6 +88,15 @@ export const SIM_SERVICE_CONFIG: ServiceConfig = {
   },
   openFilesPerUser: 1e6,
   federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
+};
+
+/** The times are far longer than the errors of the machines' clocks. */
+export const SIM_BLOCK_TOKENS: BlockTokenSettings = {
+  deriveKey: (id) => Buffer.alloc(32, `key ${id}`),
+  keyIntervalMs: 1e9,
+  lifetimeMs: 1e9,
+  format: { encoding: 'protobuf' },
+  encryption: undefined,
 };
 
 /** Datanodes soon count as dead, and orders without a result are soon repeated. */

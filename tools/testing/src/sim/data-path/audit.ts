@@ -1,6 +1,7 @@
 import { pause } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { internalBlockId } from '@rfs/protocol/erasure-coding';
+import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { internalBlocksOf, SIM_EC_POLICY } from '../model/model-block-groups.js';
 import { assertInvariant } from '../world/invariant.js';
 import type { DataPathClient } from './client.js';
@@ -9,16 +10,23 @@ import type { DataPathWorld } from './world.js';
 
 /** After the faults, every file must be closed and have its replicas within this time. */
 const SETTLE_MS = 300_000;
+/** If blocks were lost, the operator ends a safe mode that lasts for this long (docs/guides/emergencies/power-loss.md). */
+const SAFE_MODE_MS = 60_000;
 const POLL_MS = 2000;
 
 /** Checks all files after the faults. No client asks for a recovery, so the cluster must do everything by itself. */
 export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: DataPathClient): Promise<void> {
-  const untilMs = client.process.monotonicMs() + SETTLE_MS;
+  const beganMs = client.process.monotonicMs();
+  const untilMs = beganMs + SETTLE_MS;
   const inspect = async (file: LedgerFile): Promise<void> => {
+    if (ledger.hasLostBlocks && client.process.monotonicMs() > beganMs + SAFE_MODE_MS)
+      await client.dfs.safeMode(SafeModeActionProto.SAFEMODE_LEAVE);
     const isClosed = await client.settleIfClosed(file);
     if (!file.mayBeDamaged && !isClosed) throw new Error('it is still open');
     if (!file.mayBeDamaged) await checkReplicas(world, ledger, client, file);
-    if (file.flushedBytes > 0) await client.read(file, 0, file.flushedBytes);
+    // As in HDFS, a file cannot be read while the length of its last block is unknown. An operator must salvage it.
+    if (!isClosed) ledger.checkSalvageable(file);
+    else if (file.flushedBytes > 0) await client.read(file, 0, file.flushedBytes);
   };
   for (const file of ledger.files) {
     for (
@@ -30,7 +38,7 @@ export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: D
       assertInvariant(
         client.process.monotonicMs() < untilMs,
         'liveness',
-        () => `${file.path} after ${SETTLE_MS} ms: ${message}`,
+        () => `${file.path} after ${SETTLE_MS} ms: ${message}${ledger.describe(file)}`,
       );
       await pause(client.process, POLL_MS);
     }

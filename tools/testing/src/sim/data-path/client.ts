@@ -64,18 +64,19 @@ export class DataPathClient {
     return !this.process.hasEnded;
   }
 
-  /** Runs random jobs until `end` is called. Then the process exits. */
+  /** Runs random jobs until `stop` is called. Then the process exits. */
   async work(): Promise<void> {
     const { plan } = this.world;
     while (!this.ending.signal.aborted) {
       await pause(this.process, 1 + this.random.below(plan.thinkMs));
       await this.attempt(this.run(pick(this.random, plan.jobs)));
     }
+    this.dfs.close();
     this.process.end();
   }
 
-  /** The client finishes its job, and begins no other. */
-  end(): void {
+  /** The client finishes its job, and exits. */
+  stop(): void {
     this.process.run(() => this.ending.abort());
   }
 
@@ -165,8 +166,9 @@ export class DataPathClient {
         }
         return;
       case 'delete':
-        // Its length is checked first.
-        if (!file.mayBeDamaged && !(await this.settleIfClosed(file))) return;
+        // What was promised is checked first.
+        if (!(await this.settleIfClosed(file)) && file.flushedBytes > 0 && !file.mayBeDamaged)
+          return this.change('recover', file, 0);
         this.ledger.forget(file);
         return void (await dfs.delete(file.path, false));
       default:
@@ -203,13 +205,13 @@ export class DataPathClient {
   }
 
   private async write(file: LedgerFile, stream: DfsOutputStream, syncBlocks: boolean): Promise<void> {
+    const isProtected = this.isProtected;
     const error = await this.attempt(this.writeAndClose(file, stream, syncBlocks));
     if (error === undefined) return;
-    const { scenario, mayWritesFail } = this.world.plan;
     assertInvariant(
-      mayWritesFail,
+      !isProtected,
       'availability',
-      () => `a ${scenario} fails the writer of ${file.path}: ${error.message}`,
+      () => `a ${this.world.plan.scenario} fails the writer of ${file.path}: ${error.message}`,
     );
     this.counts.failedWrites++;
     stream.abort();
@@ -241,6 +243,7 @@ export class DataPathClient {
         ledger.flushed(file, step === 'hsync');
       }
     }
+    if (random.below(100) < plan.dyingPercent) return this.die();
     await this.timed(file, 'close', stream.close());
     file.flushedBytes = file.bytes.length;
     if (file.syncsBlocks) file.syncedBytes = file.bytes.length;
@@ -249,6 +252,17 @@ export class DataPathClient {
       ledger.inodeOf(file).blocks.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0),
     );
     ledger.excuseLosses([file]);
+  }
+
+  private die(): Promise<never> {
+    this.log.info('dies');
+    this.process.end();
+    return new Promise(() => undefined);
+  }
+
+  /** True if what begins now must neither fail nor wait for more than one timeout. */
+  private get isProtected(): boolean {
+    return this.world.site.scheduler.nowMs >= this.world.protectsWritersFromMs;
   }
 
   private async idle(file: LedgerFile, hasWritten: boolean): Promise<void> {
@@ -266,14 +280,14 @@ export class DataPathClient {
 
   /** One silent datanode costs a writer at most one timeout. */
   private async timed({ path, bytes }: LedgerFile, step: string, call: Promise<void>): Promise<void> {
-    const { scenario, mayWritesFail, socketTimeoutMs } = this.world.plan;
-    const beganMs = this.process.monotonicMs();
+    const { scenario, socketTimeoutMs } = this.world.plan;
+    const [beganMs, isProtected] = [this.process.monotonicMs(), this.isProtected];
     await call;
     const tookMs = Math.round(this.process.monotonicMs() - beganMs);
     this.log.info(step, { path, lengthBytes: bytes.length, tookMs });
     if (step !== 'write') this.counts.flushes++;
     assertInvariant(
-      mayWritesFail || tookMs <= socketTimeoutMs + TIMEOUT_SLACK_MS,
+      !isProtected || tookMs <= socketTimeoutMs + TIMEOUT_SLACK_MS,
       'timeout',
       () => `a ${scenario} delays the ${step} of ${path} by ${tookMs} ms`,
     );

@@ -1,4 +1,5 @@
 import { type BlockId, idToText } from '@rfs/base/ids';
+import { internalBlocksOf, SIM_EC_POLICY, STRIPE_BYTES } from '../model/model-block-groups.js';
 import type { ModelBlock, ModelInode } from '../model/model-files.js';
 import { assertInvariant } from '../world/invariant.js';
 import type { DatanodeMachine } from './machines/datanode.js';
@@ -56,14 +57,21 @@ const META_FILE = /\/(?:rbw|finalized)\/(?:.*\/)?blk_(-?\d+)_(\d+)\.meta$/;
 export class Ledger {
   readonly files: LedgerFile[] = [];
   private readonly world: DataPathWorld;
+  private hasForgottenDamage = false;
 
   constructor(world: DataPathWorld) {
     this.world = world;
   }
 
+  /** True if the namespace may have a block that no datanode has. */
+  get hasLostBlocks(): boolean {
+    return this.hasForgottenDamage || this.files.some(({ mayBeDamaged }) => mayBeDamaged);
+  }
+
   /** Nothing is expected of the file any more. */
   forget(file: LedgerFile): void {
     file.epoch++;
+    this.hasForgottenDamage ||= file.mayBeDamaged;
     if (this.files.includes(file)) this.files.splice(this.files.indexOf(file), 1);
   }
 
@@ -90,6 +98,30 @@ export class Ledger {
       }
     }
     return (id) => byId.get(idToText(id as BlockId)) ?? [];
+  }
+
+  /** The promises, and a line for each block with its replicas on the disks. */
+  describe(file: LedgerFile): string {
+    const replicasOf = this.scanDisks();
+    const { blocks, expected, isStriped } = this.inodeOf(file);
+    const pipeline = this.world.datanodes.filter(({ uuid }) => expected.some((each) => each.datanodeUuid === uuid));
+    const lines = blocks.map(({ id, stamp, state, lengthBytes }) => {
+      const ids = isStriped ? internalBlocksOf(id, STRIPE_BYTES).map((each) => each.id) : [id];
+      const replicas = ids
+        .flatMap(replicasOf)
+        .map(({ machine, stamp, data, meta, isFinalized }) =>
+          [
+            machine.host.name,
+            stamp,
+            `${data.bytes.length} bytes`,
+            isFinalized ? 'finalized' : 'rbw',
+            data.isTorn || meta.isTorn ? 'torn' : '',
+          ].join(' '),
+        );
+      return `${id}_${stamp} is ${state} with ${lengthBytes} bytes: ${replicas.join(', ')}`;
+    });
+    const promises = `${file.bytes.length} bytes written, ${file.flushedBytes} flushed, ${file.syncedBytes} synced`;
+    return ['', `${promises}; last pipeline: ${pipeline.map(({ host }) => host.name)}`, ...lines].join('\n    ');
   }
 
   /** All bytes of a replicated file are acknowledged. Each datanode of the pipeline must have them. */
@@ -143,6 +175,15 @@ export class Ledger {
     }
   }
 
+  /** The disks still have the promised bytes of a damaged file. */
+  checkSalvageable(file: LedgerFile): void {
+    assertInvariant(
+      file.isStriped || this.prefixOn(file, this.scanDisks(), () => true) >= file.flushedBytes,
+      'durability',
+      () => `${file.path} has lost more than the faults explain${this.describe(file)}`,
+    );
+  }
+
   /** The file is closed with this length. */
   settled(file: LedgerFile, lengthBytes: number): void {
     const { path, flushedBytes, bytes } = file;
@@ -167,6 +208,10 @@ export class Ledger {
     const isReadable = ({ disk }: DiskReplica): boolean => disk.condition !== 'failed';
     const hasFailedDisk = disks.some(({ condition }) => condition === 'failed');
     for (const file of files) {
+      if (file.isStriped) {
+        this.excuseLostGroups(file, replicasOf);
+        continue;
+      }
       const unaffected = this.prefixOn(
         file,
         replicasOf,
@@ -194,6 +239,24 @@ export class Ledger {
           disk.condition !== 'failed' &&
           (data.losses === disk.losses || file.syncedBytes === file.flushedBytes));
       file.promiseAtMost(this.prefixOn(file, replicasOf, counts));
+    }
+  }
+
+  /** An erasure-coded file stays promised up to the first group that has lost more internal blocks than it has parity blocks. */
+  private excuseLostGroups(file: LedgerFile, replicasOf: (id: number) => DiskReplica[]): void {
+    const { parityUnits } = SIM_EC_POLICY;
+    let offset = 0;
+    for (const { id, stamp, state, lengthBytes } of this.inodeOf(file).blocks) {
+      const isIntact = ({ disk, data, meta, ...replica }: DiskReplica): boolean =>
+        replica.stamp >= stamp && disk.condition !== 'failed' && !data.isTorn && !meta.isTorn;
+      const isOpen = state === 'open' || state === 'recovering';
+      const internalBlocks = internalBlocksOf(id, isOpen ? STRIPE_BYTES : lengthBytes);
+      const lost = internalBlocks.filter((each) => !replicasOf(each.id).some(isIntact));
+      if (lost.length > parityUnits) {
+        file.promiseAtMost(offset);
+        file.mayBeDamaged = true;
+      }
+      offset += lengthBytes;
     }
   }
 

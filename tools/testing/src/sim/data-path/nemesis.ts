@@ -1,5 +1,6 @@
 import type { Random } from '@rfs/base/env';
 import { NO_LINK_FAULTS } from '../world/network.js';
+import type { SimMember } from '../world/types.js';
 import type { DataPathClient } from './client.js';
 import type { Ledger } from './ledger.js';
 import type { DatanodeMachine } from './machines/datanode.js';
@@ -12,12 +13,17 @@ import type { DataPathWorld } from './world.js';
 const ROLLING_PAUSE_MS = 4000;
 const SHORT_PAUSE_MS = 15_000;
 const POLL_MS = 250;
+/** After the outages of a prelude, this is enough to end all waits that they have begun, beyond the socket timeout. */
+const CALM_MS = 30_000;
+/** An aimed fault strikes at one of this many next changes. */
+const AIMED_CHANGES = 12;
+/** A leader that stops waits this long for its successor. */
+const TRANSFER_MS = 400;
 
-/** A client's machine. A client that is killed is started again. */
+/** A client's machine. A client that has ended is started again. */
 export interface ClientMachine {
   readonly host: SimHost;
   client: DataPathClient;
-  restart(): void;
 }
 
 /** Ends a fault. */
@@ -32,6 +38,8 @@ export class DataPathNemesis {
   private readonly random: Random;
   private readonly repairs = new Set<Repair>();
   private isEnding = false;
+  /** Until then, the plan's faults are mixed. */
+  private mixesUntilMs = Number.POSITIVE_INFINITY;
 
   constructor(world: DataPathWorld, ledger: Ledger, clients: readonly ClientMachine[]) {
     this.world = world;
@@ -40,15 +48,18 @@ export class DataPathNemesis {
     this.random = world.site.random.fork('nemesis');
   }
 
-  start(): void {
-    const { scenario, durationMs } = this.world.plan;
-    if (scenario === 'mixed') this.strikeLater();
-    else if (scenario === 'rolling restart') this.restartInTurn(0);
-    else if (scenario === 'short pauses') this.pauseInTurn();
-    else
-      this.after(this.random.below(durationMs / 4), () =>
-        this.strike(pick(this.random, ['pause a datanode', 'isolate a datanode']), Number.POSITIVE_INFINITY),
-      );
+  /** Begins the faults. Resolves when the scenario's own begin. */
+  async start(): Promise<void> {
+    const { world, random } = this;
+    const { scenario, durationMs, preludeMs } = world.plan;
+    if (scenario === 'mixed') return this.strikeLater();
+    if (scenario === 'short pauses') return this.pauseInTurn();
+    if (scenario === 'silent datanode' && preludeMs > 0) await this.playPrelude();
+    world.protectsWritersFromMs = world.site.scheduler.nowMs;
+    if (scenario === 'rolling restart') return this.restartInTurn(0);
+    this.after(random.below(durationMs / 8), () =>
+      this.strike(pick(random, ['pause a datanode', 'isolate a datanode']), Number.POSITIVE_INFINITY),
+    );
   }
 
   /** Repairs everything. No new faults happen. */
@@ -57,16 +68,49 @@ export class DataPathNemesis {
     for (const repair of this.repairs) this.repair(repair);
   }
 
-  private strikeLater(): void {
-    const { faults, faultMs, outageMs, maxFaults } = this.world.plan;
-    this.after(this.random.below(2 * faultMs), () => {
-      if (this.repairs.size < maxFaults) this.strike(pick(this.random, faults), this.random.below(outageMs));
-      this.strikeLater();
-    });
+  /** Outages that leave their traces in the clients, datanodes and namenodes, and then a time without any. */
+  private async playPrelude(): Promise<void> {
+    const { world } = this;
+    const { site, plan, datanodes } = world;
+    this.mixesUntilMs = site.scheduler.nowMs + plan.preludeMs;
+    this.strikeLater();
+    await site.runFor(plan.preludeMs);
+    for (const repair of this.repairs) this.repair(repair);
+    await site.runFor(CALM_MS + plan.socketTimeoutMs);
+    await site.waitFor('a datanode has not returned', () => datanodes.every((each) => world.isInService(each)));
   }
 
-  private strike(fault: DataPathFault, forMs: number): void {
-    const machine = pick(this.random, this.world.datanodes);
+  private strikeLater(): void {
+    const { faults, faultMs, outageMs, maxFaults } = this.world.plan;
+    this.after(this.random.below(2 * faultMs), () =>
+      this.aim((machine) => {
+        if (this.world.site.scheduler.nowMs >= this.mixesUntilMs) return;
+        if (this.repairs.size < maxFaults) this.strike(pick(this.random, faults), this.random.below(outageMs), machine);
+        this.strikeLater();
+      }),
+    );
+  }
+
+  /** Calls `strike` at once, or directly after a disk has changed. Operations are too short to be hit often by chance. */
+  private aim(strike: (machine?: DatanodeMachine) => void): void {
+    const { datanodes, plan } = this.world;
+    if (plan.aims === undefined || this.random.below(4) === 0) {
+      strike();
+      return;
+    }
+    let changes = this.random.below(AIMED_CHANGES);
+    let isAiming = true;
+    const fire = (machine?: DatanodeMachine): void => {
+      if (isAiming) this.after(0, () => strike(machine));
+      isAiming = false;
+    };
+    for (const machine of datanodes)
+      for (const disk of machine.disks)
+        disk.onChange = (change) => change === plan.aims && changes-- === 0 && fire(machine);
+    this.after(plan.faultMs, fire);
+  }
+
+  private strike(fault: DataPathFault, forMs: number, machine = pick(this.random, this.world.datanodes)): void {
     this.world.site.logOf('nemesis').info(fault, { datanode: machine.host.name, forMs });
     const repair = this.inject[fault](machine);
     this.faults++;
@@ -120,7 +164,8 @@ export class DataPathNemesis {
       machine.pause(true);
       return () => machine.resume();
     },
-    'kill a client': () => void pick(this.random, this.clients).restart(),
+    'kill a client': () => void pick(this.random, this.clients).client.process.end(),
+    'stop a client': () => void pick(this.random, this.clients).client.stop(),
     'pause a client': () => {
       const { process } = pick(this.random, this.clients).client;
       process.pause();
@@ -130,10 +175,19 @@ export class DataPathNemesis {
       const open = this.ledger.files.filter(({ isSettled }) => !isSettled);
       return void (open.length > 0 && pick(this.random, this.clients).client.takeLease(pick(this.random, open)));
     },
-    'crash a namenode': () => {
-      const { cluster, plan } = this.world;
-      const member = cluster.leader() ?? pick(this.random, cluster.members);
-      return void (member.isOn && cluster.crash(member, this.random.below(plan.outageMs)));
+    'crash a namenode': () => void this.crash(this.namenode),
+    'stop a namenode': () => {
+      const member = this.namenode;
+      const { running } = member;
+      const exit = (): void => {
+        member.prepareStop();
+        this.crash(member);
+      };
+      running?.process.run(() => {
+        running.process.setTimer(TRANSFER_MS, exit);
+        if (running.replicator.leading) running.membershipManager.transfer('', () => running.process.setTimer(0, exit));
+      });
+      return undefined;
     },
     'pause a namenode': () => {
       const process = pick(this.random, this.world.cluster.members).running?.process;
@@ -176,9 +230,25 @@ export class DataPathNemesis {
         machine.start();
       };
     },
-    'power cut': (machine) => this.loseBytes(machine, (each) => each.losePower()),
+    'power cut': (machine) => {
+      const percent = pick(this.random, [0, 0, 50, 100]);
+      for (const member of this.world.cluster.members) if (this.random.below(100) < percent) this.crash(member);
+      return this.loseBytes(machine, (each) => each.losePower());
+    },
     'lose unsynced bytes': (machine) => this.loseBytes(machine, (each) => each.loseUnsynced()),
   };
+
+  /** The leader, if there is one. */
+  private get namenode(): SimMember {
+    const { cluster } = this.world;
+    return cluster.leader() ?? pick(this.random, cluster.members);
+  }
+
+  /** The member's machine loses power. */
+  private crash(member: SimMember): void {
+    const { cluster, plan } = this.world;
+    if (member.isOn) cluster.crash(member, this.random.below(plan.outageMs));
+  }
 
   private get endpoints(): number[] {
     const { cluster, datanodes } = this.world;
@@ -219,7 +289,7 @@ export class DataPathNemesis {
       stopped.push(machine);
       this.after(random.below(world.plan.outageMs), () => machine.start());
     }
-    for (const machine of this.clients) if (random.below(2) === 0) machine.restart();
+    for (const { client } of this.clients) if (random.below(2) === 0) client.process.end();
     this.ledger.excuseLosses();
     return () => {
       for (const machine of stopped) machine.start();

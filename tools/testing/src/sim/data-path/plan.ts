@@ -3,6 +3,7 @@ import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
 import { SIM_SUPERUSER } from '../clients/calls.js';
 import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
+import type { SimDiskChange } from './machines/disk.js';
 
 /** Faults after which all written bytes still exist. */
 const OUTAGES = [
@@ -12,9 +13,11 @@ const OUTAGES = [
   'pause a datanode',
   'pause the workers',
   'kill a client',
+  'stop a client',
   'pause a client',
   'take a lease',
   'crash a namenode',
+  'stop a namenode',
   'pause a namenode',
   'cut a link',
   'isolate a datanode',
@@ -26,7 +29,8 @@ const OUTAGES = [
 const LOSSES = ['power cut', 'lose unsynced bytes', 'failed disk'] as const;
 /**
  * Runs with a single kind of fault, in which more is promised. In the first two, no write may fail or wait for more than one
- * timeout. Pauses that are shorter than the timeout must not disturb an idle writer. Other runs mix their faults.
+ * timeout. A silent datanode may follow any outages. Pauses that are shorter than the timeout must not disturb an idle writer.
+ * Other runs mix their faults.
  */
 const SCENARIOS = ['rolling restart', 'silent datanode', 'short pauses'] as const;
 const JOBS = ['create', 'append', 'truncate', 'read', 'replicate', 'recover', 'delete'] as const;
@@ -54,18 +58,21 @@ export function drawPlan(seed: number) {
   const faults: DataPathFault[] = [
     one(...OUTAGES),
     ...weighted(OUTAGES, 0, 0, 0, 1, 3),
-    ...(isStriped ? [] : weighted(LOSSES, 0, 0, 2, 6)),
+    ...(scenario === 'mixed' ? weighted(LOSSES, 0, 0, 2, 6) : []),
   ];
   return {
     scenario,
-    mayWritesFail: scenario === 'mixed' || scenario === 'short pauses',
     faults,
     /** Faults end after this time, or after this many events. */
-    maxEvents: scenario === 'rolling restart' ? 100_000 : 30_000,
-    durationMs: scenario === 'rolling restart' ? 200_000 : 60_000,
+    maxEvents: scenario === 'rolling restart' ? 100_000 : scenario === 'mixed' ? 30_000 : 50_000,
+    durationMs: scenario === 'rolling restart' ? 200_000 : 80_000,
     /** The average time between two faults, and the longest that one lasts. */
     faultMs: one(500, 1000, 3000),
     outageMs: one(500, 3000, 10_000, 30_000),
+    /** A fault may wait for one of the next changes of a file or a directory, and strike the datanode that makes it. */
+    aims: one<SimDiskChange | undefined>(undefined, 'content', 'directory'),
+    /** How long outages precede the silent datanode. */
+    preludeMs: one(0, 15_000, 15_000),
     /** How many faults may last at the same time. */
     maxFaults: one(1, 2, 3, 6),
     namenodes: one(1, 1, 1, 3),
@@ -73,13 +80,15 @@ export function drawPlan(seed: number) {
     disks: one(1, 2, 3),
     workers: one(1, 2),
     clients: one(2, 3, 4),
-    jobs: ['create', 'read', 'recover', ...weighted(JOBS, 0, 1, 3)] satisfies ClientJob[],
+    jobs: ['create', 'create', 'read', ...weighted(JOBS, 0, 1, 3)] satisfies ClientJob[],
     steps: [
       'write',
       'write',
       ...(scenario === 'mixed' ? [] : (['hflush', 'idle'] as const)),
       ...weighted(STEPS, 0, 1, 2),
     ] satisfies WriterStep[],
+    /** The percentage of writers that die instead of closing their file. */
+    dyingPercent: scenario === 'mixed' ? one(0, 10, 50) : 0,
     /** The longest pause of a client between two steps, and the longest time for which a writer is idle. */
     thinkMs: scenario === 'mixed' ? one(100, 400, 1500) : 1500,
     idleMs: scenario === 'mixed' ? one(2000, 10_000, 50_000) : one(10_000, 100_000, 200_000),
@@ -93,6 +102,7 @@ export function drawPlan(seed: number) {
     writeBytes: one(40, 1500, 10_000),
     socketBufferBytes: one(700, 8192, 1 << 20),
     socketTimeoutMs: scenario === 'short pauses' ? 60_000 : one(3000, 10_000, 60_000),
+    hasBlockTokens: one(true, false, false),
     syncsOnClose: one(true, false, false, false),
     replacesDatanodes: scenario === 'mixed' ? one('DEFAULT', 'ALWAYS', 'NEVER') : 'DEFAULT',
     isBestEffort: scenario === 'mixed' && one(true, false),
@@ -113,6 +123,7 @@ export function configOf(plan: DataPathPlan, namenodes: readonly string[], hostN
     'dfs.datanode.failed.volumes.tolerated': -1,
     'dfs.datanode.disk.check.timeout': '60s',
     'dfs.datanode.synconclose': plan.syncsOnClose,
+    'dfs.block.access.token.enable': plan.hasBlockTokens,
     'rfs.datanode.workers': plan.workers,
     'dfs.blocksize': plan.blockBytes,
     'dfs.bytes-per-checksum': plan.bytesPerChecksum,

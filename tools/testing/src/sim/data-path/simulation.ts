@@ -1,6 +1,6 @@
 import type { SimReport } from '../options.js';
 import { FIRST_CLIENT_ENDPOINT } from '../world/cluster.js';
-import { assertInvariant, InvariantViolation } from '../world/invariant.js';
+import { InvariantViolation } from '../world/invariant.js';
 import { auditFiles } from './audit.js';
 import { type ClientCounts, DataPathClient } from './client.js';
 import { Ledger } from './ledger.js';
@@ -10,8 +10,6 @@ import { DataPathWorld } from './world.js';
 
 /** The leader has left its safe mode by then. */
 const START_MS = 3000;
-/** The time for the cluster to start, and for the clients to finish after the faults. */
-const WAIT_MS = 900_000;
 /** This is less than the time between a datanode's death and the end of a recovery without it. */
 const DEATH_CHECK_MS = 100;
 const DURABILITY_CHECK_MS = 1000;
@@ -49,6 +47,7 @@ class DataPathRun {
   readonly nemesis: DataPathNemesis;
   private readonly ledger: Ledger;
   private readonly clients: ClientMachine[] = [];
+  private isEnding = false;
 
   constructor(world: DataPathWorld) {
     this.world = world;
@@ -60,7 +59,7 @@ class DataPathRun {
     const { world, ledger, nemesis, clients } = this;
     const { site, plan, datanodes } = world;
     const { scheduler } = site;
-    await this.waitFor(
+    await site.waitFor(
       'the cluster has not started',
       () => scheduler.nowMs >= START_MS && datanodes.every((machine) => world.isInService(machine)),
     );
@@ -69,15 +68,16 @@ class DataPathRun {
     for (let number = 1; number <= plan.clients; number++) clients.push(this.startClient(number));
     this.repeat(DEATH_CHECK_MS, () => ledger.excuseDeadDatanodes());
     this.repeat(DURABILITY_CHECK_MS, () => ledger.checkDurability());
-    nemesis.start();
+    await nemesis.start();
     const [untilMs, untilEvent] = [scheduler.nowMs + plan.durationMs, scheduler.eventCount + plan.maxEvents];
     await site.runUntil(() => scheduler.nowMs >= untilMs || scheduler.eventCount >= untilEvent);
-    for (const { client } of clients) client.end();
+    this.isEnding = true;
+    for (const { client } of clients) client.stop();
     const hasClientsEnded = (): boolean => clients.every(({ client }) => !client.isAlive);
     // A datanode that is silent stays so until the writers have got past it.
-    if (plan.scenario === 'silent datanode') await this.waitFor('a client has not finished', hasClientsEnded);
+    if (plan.scenario === 'silent datanode') await site.waitFor('a client has not finished', hasClientsEnded);
     nemesis.end();
-    await this.waitFor('a client has not finished', hasClientsEnded);
+    await site.waitFor('a client has not finished', hasClientsEnded);
     await this.finish('the audit has not finished', auditFiles(world, ledger, admin));
   }
 
@@ -87,16 +87,13 @@ class DataPathRun {
     const start = (): DataPathClient => {
       const client = new DataPathClient(this.world, this.ledger, this.counts, host);
       client.work().catch(site.fail);
+      client.process.whenEnded(() => {
+        if (!this.isEnding) machine.client = start();
+      });
       return client;
     };
-    return {
-      host,
-      client: start(),
-      restart() {
-        this.client.process.end();
-        this.client = start();
-      },
-    };
+    const machine = { host, client: start() };
+    return machine;
   }
 
   private repeat(everyMs: number, action: () => void): void {
@@ -109,13 +106,6 @@ class DataPathRun {
     work.then(() => {
       isDone = true;
     }, this.world.site.fail);
-    return this.waitFor(otherwise, () => isDone);
-  }
-
-  private async waitFor(otherwise: string, isDone: () => boolean): Promise<void> {
-    const { site } = this.world;
-    const untilMs = site.scheduler.nowMs + WAIT_MS;
-    await site.runUntil(() => isDone() || site.scheduler.nowMs > untilMs);
-    assertInvariant(isDone(), 'liveness', () => `${otherwise} after ${WAIT_MS} ms`);
+    return this.world.site.waitFor(otherwise, () => isDone);
   }
 }

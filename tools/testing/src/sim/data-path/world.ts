@@ -27,13 +27,21 @@ export class DataPathWorld {
   readonly cluster: SimCluster;
   readonly site: SimSite;
   readonly datanodes: DatanodeMachine[];
+  /** From this time on, the only fault is that of the plan's scenario, and it must not fail or stall a writer. */
+  protectsWritersFromMs = Number.POSITIVE_INFINITY;
   private readonly startedMs = new Map<SimMember, number>();
 
   constructor(seed: number, plan: DataPathPlan, print: ((line: string) => void) | undefined) {
     // These limits are for one real process. Here they would add up the connections of all machines and runs.
     acceptedConnections.forwardTo({ add: () => undefined, logIn: () => undefined, remove: () => undefined });
     const members = { voters: plan.namenodes, journalNodes: 0, beginsAlone: false, losesDisks: false };
-    const features = { zones: false, retains: false, minBlockBytes: 1, leases: LEASES };
+    const features = {
+      zones: false,
+      retains: false,
+      minBlockBytes: 1,
+      leases: LEASES,
+      blockTokens: plan.hasBlockTokens,
+    };
     const cluster = new SimCluster({ seed, events: 0, datanodes: 0, clients: 0, ...members, ...features }, {});
     // These checks look at the models of datanodes. The ledger takes their place.
     const { blocks } = cluster.history;

@@ -305,9 +305,13 @@ export class SimMemberMachine implements SimMember {
         broadcast: (report) => this.broadcast(report),
       },
       snapshots: new SimSnapshotTransport(world, this, process),
-      probeActive: () => {
-        throw new InvariantViolation('exception', 'nobody waits for a leadership transfer');
-      },
+      probeActive: ({ id }, done) =>
+        world.query<boolean>(
+          this,
+          world.memberOf(id)!,
+          ({ replicator }, back) => back(replicator.leading),
+          (isActive) => process.run(() => done(isActive)),
+        ),
       raft: {
         observer: { journalWrote: () => {}, appliedBatch: () => {}, proposalRefused: () => {} },
         alone: false,

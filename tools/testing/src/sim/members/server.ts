@@ -19,7 +19,7 @@ import { GroupMapping } from '@rfs/protocol/users';
 import { checkRacksAtDeletion } from '../checkers/rack-checker.js';
 import { SIM_SUPERUSER, USER_GROUP_MAPPING } from '../clients/calls.js';
 import { callerAddress, callIdOf, clientIdOf } from '../model/commands.js';
-import { SIM_SERVICE_CONFIG } from '../settings.js';
+import { SIM_BLOCK_TOKENS, SIM_SERVICE_CONFIG } from '../settings.js';
 import { assertInvariant } from '../world/invariant.js';
 import type { SimProcess } from '../world/process.js';
 import type {
@@ -115,6 +115,7 @@ export class SimNamenodeProcess implements SimNamenodeServices {
         minBlockSizeBytes: world.overrides.minBlockBytes ?? machine.limits.minBlockSizeBytes,
         deleteRetentionMs: retentionMsOf(world),
       },
+      blockTokens: world.overrides.blockTokens ? SIM_BLOCK_TOKENS : undefined,
       hostName: this.name,
       callers: new CallerResolver(groups, { owner: SIM_SUPERUSER, supergroup: 'supergroup', permissionsEnabled: true }),
       hosts: this.hosts,

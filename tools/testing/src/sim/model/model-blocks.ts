@@ -42,7 +42,8 @@ export class ModelBlocks {
   addBlock(file: ModelInode | undefined, m: Message<typeof Kind.ADD_BLOCK>): string {
     if (file === undefined || file.holder !== m.clientName) return REFUSED_OUTCOME;
     const { last, before } = ends(file);
-    if (!same(m.previous, last)) {
+    const isAfterFullBlock = last?.state === 'complete' && last.lengthBytes === file.blockSizeBytes;
+    if (!same(m.previous, last) && !(m.previous === undefined && isAfterFullBlock)) {
       if (!same(m.previous, before) || last!.lengthBytes !== 0) return REFUSED_OUTCOME;
       if (file.expected.length === 0) file.expected = m.targets;
       return `block ${last!.id}_${last!.stamp}`;
@@ -126,16 +127,17 @@ export class ModelBlocks {
     if (file === undefined || file.children !== undefined || file.holder !== undefined) return REFUSED_OUTCOME;
     if (file.isStriped && (m.flags & NEW_BLOCK) === 0) return REFUSED_OUTCOME;
     const { last } = ends(file);
+    const isFull = last?.lengthBytes === file.blockSizeBytes;
     if (last !== undefined) {
       if (last.state !== 'complete' || !same(m.lastBlock, last) || m.sufficientlyReplicated !== true)
         return REFUSED_OUTCOME;
       if (!fileGrowthFitsQuotas(file, file.blockSizeBytes - last.lengthBytes)) return REFUSED_OUTCOME;
-      if ((m.flags & NEW_BLOCK) === 0) last.state = 'open';
+      if ((m.flags & NEW_BLOCK) === 0 && !isFull) last.state = 'open';
     }
     file.holder = m.clientName;
     file.expected = last?.state === 'open' ? m.storages : [];
     file.recoveryStamp = 0;
-    return last === undefined ? 'appended' : `appended ${last.id}_${last.stamp}`;
+    return last === undefined || isFull ? 'appended' : `appended ${last.id}_${last.stamp}`;
   }
 
   truncate(file: ModelInode | undefined, m: Message<typeof Kind.TRUNCATE>, nowMs: number): string {

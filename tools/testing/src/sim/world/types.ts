@@ -76,7 +76,7 @@ export interface SimWorld {
   readonly leaving: DecommissionListView;
   readonly bugHooks: BugHooks;
   readonly thinkMs: number;
-  readonly overrides: Pick<SimOptions, 'minBlockBytes' | 'leases'>;
+  readonly overrides: Pick<SimOptions, 'minBlockBytes' | 'leases' | 'blockTokens'>;
   /** Disks may be lost and journals damaged. */
   readonly losesDisks: boolean;
   readonly files: RecentFiles;

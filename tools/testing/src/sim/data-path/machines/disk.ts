@@ -13,10 +13,14 @@ export interface SimInode {
   /** The content in the page cache, and on the disk. Both are replaced, and never changed. */
   bytes: Uint8Array;
   synced: Uint8Array;
+  /** True once a loss of unsynced data has changed the content. */
+  isTorn?: boolean;
   modifiedMs: number;
   links: number;
   mode: number;
 }
+
+export type SimDiskChange = 'content' | 'directory';
 
 /** A change of directories that is not durable yet. */
 interface JournalEntry {
@@ -38,6 +42,8 @@ export class SimDisk {
   losses = 0;
   /** A failed disk refuses all calls, and a hung one completes none. */
   condition: 'good' | 'slow' | 'hung' | 'full' | 'failed' = 'good';
+  /** Is called with each change of the page cache. */
+  onChange: ((change: SimDiskChange) => void) | undefined;
   private readonly clock: Pick<Clock, 'nowMs'>;
   private readonly directories = new Map<string, Set<string>>();
   private journal: JournalEntry[] = [];
@@ -134,6 +140,7 @@ export class SimDisk {
     this.writeBack(inode);
     inode.bytes = resized(inode.bytes, lengthBytes);
     inode.modifiedMs = this.clock.nowMs();
+    this.onChange?.('content');
   }
 
   syncDirectory(directory: string): void {
@@ -166,6 +173,7 @@ export class SimDisk {
         resized(synced, bytes.length),
       ];
       inode.bytes = outcomes[random.below(outcomes.length)]!;
+      inode.isTorn ||= Buffer.compare(inode.bytes, bytes) !== 0;
     }
     this.syncAll();
     this.losses++;
@@ -193,6 +201,7 @@ export class SimDisk {
       created,
       undo,
     });
+    this.onChange?.('directory');
   }
 
   /** Returns what was there before. */

@@ -1,13 +1,15 @@
 import type { Random } from '@rfs/base/env';
 import { isDefect } from '@rfs/base/failure';
 import type { LogFields, Logger } from '@rfs/base/log';
-import { InvariantViolation } from '../../world/invariant.js';
+import { assertInvariant, InvariantViolation } from '../../world/invariant.js';
 import { type ClockFaults, SimProcess } from '../../world/process.js';
 import type { SimScheduler } from '../../world/scheduler.js';
 import type { SimTcp } from './tcp.js';
 
 /** The number of events that are queued at once. */
 const BATCH = 256;
+/** The time for the cluster to start, and for the clients to finish after the faults. */
+const WAIT_MS = 900_000;
 
 /** What all machines with real datanodes and clients share: the event loop, the network and the log. */
 export class SimSite {
@@ -51,6 +53,18 @@ export class SimSite {
     }
     process.off('uncaughtException', this.fail);
     if (this.failure !== undefined) throw this.failure;
+  }
+
+  runFor(durationMs: number): Promise<void> {
+    const untilMs = this.scheduler.nowMs + durationMs;
+    return this.runUntil(() => this.scheduler.nowMs >= untilMs);
+  }
+
+  /** Like {@link runUntil}, but a long wait is a violation with the text `otherwise`. */
+  async waitFor(otherwise: string, isDone: () => boolean): Promise<void> {
+    const untilMs = this.scheduler.nowMs + WAIT_MS;
+    await this.runUntil(() => isDone() || this.scheduler.nowMs > untilMs);
+    assertInvariant(isDone(), 'liveness', () => `${otherwise} after ${WAIT_MS} ms`);
   }
 
   newProcess(clock: ClockFaults): SimProcess {
