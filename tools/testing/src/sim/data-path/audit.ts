@@ -66,11 +66,10 @@ async function checkReplicas(
       const replicas = replicasOf(
         file.isStriped ? internalBlockId(b.blockId as BlockId, blockIndices![at]!) : b.blockId,
       );
-      const isRight = ({ machine, stamp, data, disk }: (typeof replicas)[number]): boolean => {
+      const isRight = ({ machine, stamp, data, isTorn }: (typeof replicas)[number]): boolean => {
         if (machine.uuid !== id.datanodeUuid || stamp !== b.generationStamp) return false;
         // Without a reboot, only a reader or the block scanner finds a replica that has lost bytes.
-        if (file.isStriped || (data.losses !== disk.losses && world.plan.faults.includes('lose unsynced bytes')))
-          return true;
+        if (file.isStriped || (isTorn && world.plan.faults.includes('lose unsynced bytes'))) return true;
         return (
           data.bytes.length === lengthBytes &&
           commonPrefixBytes(data.bytes, file.bytes.subarray(offset)) === lengthBytes

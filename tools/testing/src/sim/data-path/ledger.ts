@@ -48,6 +48,8 @@ export interface DiskReplica {
   readonly data: SimInode;
   readonly meta: SimInode;
   readonly isFinalized: boolean;
+  /** One of the files has lost unsynced data at some time. */
+  readonly isTorn: boolean;
 }
 
 const [META_HEADER_BYTES, CHECKSUM_BYTES] = [7, 4];
@@ -92,7 +94,15 @@ export class Ledger {
           if (data)
             byId.set(id, [
               ...(byId.get(id) ?? []),
-              { machine, disk, stamp: Number(stamp), data, meta, isFinalized: path.includes('/finalized/') },
+              {
+                machine,
+                disk,
+                stamp: Number(stamp),
+                data,
+                meta,
+                isFinalized: path.includes('/finalized/'),
+                isTorn: data.isTorn || meta.isTorn,
+              },
             ]);
         }
       }
@@ -109,13 +119,13 @@ export class Ledger {
       const ids = isStriped ? internalBlocksOf(id, STRIPE_BYTES).map((each) => each.id) : [id];
       const replicas = ids
         .flatMap(replicasOf)
-        .map(({ machine, stamp, data, meta, isFinalized }) =>
+        .map(({ machine, stamp, data, isFinalized, isTorn }) =>
           [
             machine.host.name,
             stamp,
             `${data.bytes.length} bytes`,
             isFinalized ? 'finalized' : 'rbw',
-            data.isTorn || meta.isTorn ? 'torn' : '',
+            isTorn ? 'torn' : '',
           ].join(' '),
         );
       return `${id}_${stamp} is ${state} with ${lengthBytes} bytes: ${replicas.join(', ')}`;
@@ -133,7 +143,7 @@ export class Ledger {
     const wanted = file.bytes.subarray((blocks.length - 1) * blockSizeBytes);
     for (const replica of last?.state === 'open' ? this.scanDisks()(last.id) : []) {
       const { machine, disk, stamp, data } = replica;
-      if (stamp !== last!.stamp || data.losses !== disk.losses) continue;
+      if (stamp !== last!.stamp || replica.isTorn) continue;
       if (!expected.some(({ datanodeUuid }) => datanodeUuid === machine.uuid)) continue;
       const holds = isSynced
         ? this.hasSynced(replica, wanted) && disk.hasDurableName(data)
@@ -212,11 +222,7 @@ export class Ledger {
         this.excuseLostGroups(file, replicasOf);
         continue;
       }
-      const unaffected = this.prefixOn(
-        file,
-        replicasOf,
-        (each) => isReadable(each) && each.data.losses === each.disk.losses,
-      );
+      const unaffected = this.prefixOn(file, replicasOf, (each) => isReadable(each) && !each.isTorn);
       const readable = hasFailedDisk ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
       const safe = Math.min(readable, Math.max(unaffected, file.syncedBytes));
       file.promiseAtMost(safe);
@@ -233,11 +239,9 @@ export class Ledger {
     if (dead.length === 0) return;
     const replicasOf = this.scanDisks();
     for (const file of files.filter(({ isSettled, isStriped }) => !isSettled && !isStriped)) {
-      const counts = ({ machine, disk, data }: DiskReplica, { state }: ModelBlock): boolean =>
+      const counts = ({ machine, disk, isTorn }: DiskReplica, { state }: ModelBlock): boolean =>
         state === 'complete' ||
-        (!dead.includes(machine) &&
-          disk.condition !== 'failed' &&
-          (data.losses === disk.losses || file.syncedBytes === file.flushedBytes));
+        (!dead.includes(machine) && disk.condition !== 'failed' && (!isTorn || file.syncedBytes === file.flushedBytes));
       file.promiseAtMost(this.prefixOn(file, replicasOf, counts));
     }
   }
@@ -247,8 +251,8 @@ export class Ledger {
     const { parityUnits } = SIM_EC_POLICY;
     let offset = 0;
     for (const { id, stamp, state, lengthBytes } of this.inodeOf(file).blocks) {
-      const isIntact = ({ disk, data, meta, ...replica }: DiskReplica): boolean =>
-        replica.stamp >= stamp && disk.condition !== 'failed' && !data.isTorn && !meta.isTorn;
+      const isIntact = (replica: DiskReplica): boolean =>
+        replica.stamp >= stamp && replica.disk.condition !== 'failed' && !replica.isTorn;
       const isOpen = state === 'open' || state === 'recovering';
       const internalBlocks = internalBlocksOf(id, isOpen ? STRIPE_BYTES : lengthBytes);
       const lost = internalBlocks.filter((each) => !replicasOf(each.id).some(isIntact));

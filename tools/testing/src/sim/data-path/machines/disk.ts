@@ -8,13 +8,11 @@ const EMPTY = new Uint8Array(0);
 
 export interface SimInode {
   readonly number: number;
-  /** The value of {@link SimDisk.losses} when the file was created. */
-  readonly losses: number;
   /** The content in the page cache, and on the disk. Both are replaced, and never changed. */
   bytes: Uint8Array;
   synced: Uint8Array;
   /** True once a loss of unsynced data has changed the content. */
-  isTorn?: boolean;
+  isTorn: boolean;
   modifiedMs: number;
   links: number;
   mode: number;
@@ -84,13 +82,12 @@ export class SimDisk {
   /** An empty file without a name. */
   newInode(): SimInode {
     this.needSpace(this.root);
-    const { losses } = this;
     return {
       number: ++this.inodes,
-      losses,
       bytes: EMPTY,
       synced: EMPTY,
       modifiedMs: this.clock.nowMs(),
+      isTorn: false,
       links: 0,
       mode: 0o644,
     };
@@ -160,14 +157,14 @@ export class SimDisk {
       .slice(random.below(2) === 0 ? recent.length : random.below(recent.length + 1))
       .reverse())
       undo();
+    const lostPercent = random.below(3) === 0 ? 100 : 40;
     for (const inode of this.files.values()) {
       this.writeBack(inode);
       const { bytes, synced } = inode;
-      if (bytes === synced) continue;
+      if (bytes === synced || random.below(100) >= lostPercent) continue;
       const someBytes = synced.length + random.below(Math.max(0, bytes.length - synced.length) + 1);
       const outcomes = [
         synced,
-        bytes,
         bytes.subarray(0, someBytes),
         bytes.subarray(0, someBytes),
         resized(synced, bytes.length),
