@@ -5,13 +5,21 @@ import { reconfigurationCalls } from '@rfs/protocol/reconfiguration';
 import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import { describeReplicaStorage } from '../compress-dedup/index.js';
 import { REPORTED_HADOOP_VERSION } from '../reports/index.js';
-import { type FoundReplica, formatBlock, type ReplicaStore, restoreReplicasFromTrash } from '../store/index.js';
+import {
+  type FoundReplica,
+  formatBlock,
+  isFromBeforeRestart,
+  type ReplicaStore,
+  restoreReplicasFromTrash,
+} from '../store/index.js';
 import { blockFromProto, requiredAccessForRead, storageTypeToProto } from '../transfer/index.js';
 import { restrictToPrivilegedUsers } from './authorization.js';
 import type { IpcDeps } from './dependencies.js';
 import { requireInitialized, requireReplicaStore, respondWithResult } from './respond.js';
 
 const NOTHING = {};
+/** A reader then asks the next datanode (DFSInputStream.readBlockLength). */
+const UNKNOWN_LENGTH = -1;
 /**
  * The values of hadoop.common.configuration.version and hadoop.hdfs.configuration.version in Hadoop's default files.
  */
@@ -91,7 +99,7 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
           call.clientAddress,
         );
         if (refusal !== undefined) throw refusalError('InvalidToken', refusal.message);
-        return { length: visibleLength(store, block) };
+        return { length: await visibleLength(node, store, block) };
       }),
     getBlockLocalPathInfo: (call) =>
       call.fail(
@@ -116,7 +124,7 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
  * How much of a replica readers may see. A replica with a newer generation stamp than the block is accepted too
  * (FsDatasetImpl.getReplicaVisibleLength).
  */
-function visibleLength(store: ReplicaStore, proto: ExtendedBlockProto): number {
+async function visibleLength(node: IpcDeps, store: ReplicaStore, proto: ExtendedBlockProto): Promise<number> {
   const block = blockFromProto(proto);
   const view = store.viewInPool(block);
   if (view === null) {
@@ -128,8 +136,10 @@ function visibleLength(store: ReplicaStore, proto: ExtendedBlockProto): number {
       `replica.getGenerationStamp() < block.getGenerationStamp(), block=${formatBlock(block)}, replica=${replica}`,
     );
   }
-  // HDFS uses -1 for an unknown length.
-  return view.visibleBytes ?? -1;
+  const { generationStamp, visibleBytes: lengthBytes } = view;
+  if (lengthBytes === undefined) return UNKNOWN_LENGTH;
+  if (!(await isFromBeforeRestart(store, view))) return lengthBytes;
+  return (await node.isLongestReplica({ ...block, generationStamp, lengthBytes })) ? lengthBytes : UNKNOWN_LENGTH;
 }
 
 async function volumeReport(store: ReplicaStore, node: IpcDeps): Promise<DatanodeVolumeInfoProto[]> {

@@ -1,7 +1,7 @@
 import type { Reconfiguration } from '@rfs/protocol/reconfiguration';
 import type { ServicePolicy } from '@rfs/protocol/users';
 import type { CompressDedupRewriter } from '../compress-dedup/index.js';
-import type { ReplicaStore } from '../store/index.js';
+import type { Block, ReplicaStore } from '../store/index.js';
 import type { BlockAccessControl } from '../transfer/index.js';
 
 /** The dependencies of the datanode's RPC server. */
@@ -19,6 +19,8 @@ export interface IpcDeps {
   /** Authorizes calls from other datanodes, which are made for block recovery. */
   readonly datanodes: ServicePolicy;
   readonly settings: Reconfiguration;
+  /** True if a namenode confirms that no other datanode has more bytes than this replica. */
+  isLongestReplica(replica: Block): Promise<boolean>;
   /** Reads the list of namenodes again from the configuration. Rejects when that is invalid. */
   refreshNamenodes(): Promise<void>;
   /** How long the datanode has been running. */

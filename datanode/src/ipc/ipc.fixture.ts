@@ -27,6 +27,7 @@ function gateFor(...users: readonly string[]): ServicePolicy {
 export class IpcFixture {
   readonly replicas = new ReplicaStoreFixture(1);
   /** The orders that the datanode got. */
+  hasLongestReplicas = true;
   readonly orders: string[] = [];
   registered = true;
   private readonly uuid: string;
@@ -92,6 +93,7 @@ export class IpcFixture {
         steps: {},
       }),
       refreshNamenodes: async () => void this.orders.push('refresh'),
+      isLongestReplica: async () => this.hasLongestReplicas,
       uptimeMs: () => 61_999,
       pause: () => new Promise<void>(setImmediate),
       balancerBandwidth: () => 12_345,

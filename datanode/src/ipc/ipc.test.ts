@@ -42,6 +42,13 @@ test('the visible length of an open block is what the pipeline has acknowledged'
   node.registered = false;
   assert.equal(await visible(5, 1002), 'RetriableException');
   node.registered = true;
+  // After a restart, another datanode may have bytes that this one's file system has lost.
+  node.hasLongestReplicas = false;
+  assert.deepEqual(await visible(5, 1002), { length: 3000 });
+  await node.replicas.crash();
+  assert.deepEqual(await visible(5, 1002), { length: -1 });
+  node.hasLongestReplicas = true;
+  assert.deepEqual(await visible(5, 1002), { length: 3000 });
   await node.end();
 });
 

@@ -49,7 +49,7 @@ async function build(base: DatanodeBaseServices): Promise<RunningDatanode> {
   const data = await dataLayer.listen(await openMainHttpServices(base, disks, dataLayer, () => address));
   let connections: NamenodeConnections | undefined;
   let shouldRestart = false;
-  const ipc = await openIpcServer(base, dataLayer, {
+  const ipc = await openIpcServer(base, dataLayer, datanodeUuid, {
     refreshNamenodes: async () => connections?.refresh(env.reread()),
     shutDown: (forUpgrade) => {
       shouldRestart = forUpgrade;

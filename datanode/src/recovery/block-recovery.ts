@@ -84,7 +84,7 @@ export async function recoverBlock(command: RecoveringBlockProto, options: Recov
   await withRecoveryCandidates(
     members,
     options,
-    (found) => synchronize(command, block, usable(found, members.length, block), found.hasEmptyRbw, options),
+    (found) => synchronize(command, block, usable(found, command, block), found.hasEmptyRbw, options),
     ({ replicas, hasEmptyRbw }) => hasEmptyRbw || keepsAcknowledgedBytes(replicas, command.truncateBlock?.numBytes),
   );
 }
@@ -92,20 +92,21 @@ export async function recoverBlock(command: RecoveringBlockProto, options: Recov
 /** The replicas that can take part. Throws if they do not allow a decision. */
 function usable(
   { replicas, failed, hasEmptyRbw }: RecoveryCandidates,
-  requested: number,
+  { block: { locs }, rfsUnregistered = 0 }: RecoveringBlockProto,
   block: Block,
 ): RecoveryCandidate[] {
   const candidates = replicas.filter(({ info }) => info.originalState !== 'TEMPORARY');
-  if (failed === requested) throw new Error(`All datanodes failed: block=${formatBlock(block)}`);
+  if (failed === locs.length) throw new Error(`All datanodes failed: block=${formatBlock(block)}`);
   if (replicas.length > 0 && candidates.length === 0) {
     throw new Error(
       `Found ${replicas.length} replica(s) for block ${formatBlock(block)} but none is in RWR or better state.`,
     );
   }
-  if (failed > 0 && !hasEmptyRbw && !isCertain(candidates)) {
+  const absent = failed + rfsUnregistered;
+  if (absent > 0 && !hasEmptyRbw && !isCertain(candidates)) {
     // The unresponsive datanodes may have more data. The namenode will try again, without datanodes that are dead.
     throw new Error(
-      `${failed} of ${requested} datanodes do not respond, and the others may lack bytes of ${formatBlock(block)}`,
+      `${absent} of ${locs.length + rfsUnregistered} datanodes do not respond, and the others may lack bytes of ${formatBlock(block)}`,
     );
   }
   return candidates;

@@ -345,3 +345,22 @@ test('only an empty replica that is still being written proves that an unreachab
     assert.deepEqual(await recoverWith(info, ids.slice(0, 1)), [true, false]);
   }
 });
+
+test('restarted replicas do not decide a recovery while a datanode has not registered with the namenode', async () => {
+  const id = { datanodeUuid: '0' } as DatanodeIDProto;
+  const recovery = recoverBlock(
+    { ...command([id], 1, 1002), rfsUnregistered: 1 },
+    {
+      log: silentLogger,
+      clock: systemClock,
+      isSilent: () => false,
+      peerFor: () => ({
+        init: async () => candidate('RWR', 100).info,
+        update: () => assert.fail('updated'),
+        close: () => {},
+      }),
+      commit: () => assert.fail('committed'),
+    },
+  );
+  await assert.rejects(recovery, /1 of 2 datanodes do not respond/);
+});

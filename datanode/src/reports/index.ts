@@ -12,6 +12,7 @@ export { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from './identity.js';
 export { IncrementalReports, incrementalReportToProto, type ReportedVolume } from './incremental.js';
 export { NamenodeActor } from './namenode-actor.js';
 export { type RepairLimits, RepairQueue, type RepairQueueOptions, type RepairTask } from './repair-queue.js';
+export { isLongestReplica } from './replica-length-check.js';
 export { ReplicaNameserviceTracker } from './replica-owners.js';
 export { NamenodeReportScope, type ReplicaRecheckBatch } from './report-scope.js';
 export { SchedulingDelayMonitor } from './scheduling-delay.js';

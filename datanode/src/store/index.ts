@@ -87,7 +87,12 @@ export {
   recoverClose,
   recoverRbw,
 } from './writing/append-and-pipeline-recovery.js';
-export { initReplicaRecovery, type ReplicaRecoveryInfo, updateReplicaUnderRecovery } from './writing/block-recovery.js';
+export {
+  initReplicaRecovery,
+  isFromBeforeRestart,
+  type ReplicaRecoveryInfo,
+  updateReplicaUnderRecovery,
+} from './writing/block-recovery.js';
 export { createRbw, createTemporary, type NewReplicaOptions } from './writing/create-replica.js';
 export { ABANDONED, type CompletedWrite, endWrite, type WriteOutcome } from './writing/end-write.js';
 export {

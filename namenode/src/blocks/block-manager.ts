@@ -435,6 +435,11 @@ export class BlockManager {
     return this.parts.recovery.expectedLocations(block);
   }
 
+  /** See `BlockRecovery.isLongestReplica`. */
+  isLongestReplica(replica: BlockRef, datanodeUuid: string): boolean {
+    return this.parts.recovery.isLongestReplica(replica, datanodeUuid);
+  }
+
   /** True while datanodes may be running a recovery of the block that this leader started. */
   isRecovering(block: BlockId, nowMs: number): boolean {
     return this.parts.recovery.isUnderWay(block, nowMs);

@@ -166,6 +166,7 @@ function recoveringBlock(
     truncateBlock: item.truncateTo && blockMessage(item.truncateTo),
     ecPolicy: item.group && ecPolicyToProto(item.group.policy),
     blockIndices: item.group && Uint8Array.from(item.group.blockIndices),
+    rfsUnregistered: item.unregistered || undefined,
   };
 }
 

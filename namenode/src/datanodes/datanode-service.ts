@@ -18,6 +18,7 @@ import type {
   HeartbeatRequestProto,
   HeartbeatResponseProto,
   NamespaceInfoProto,
+  RfsCheckReplicaLengthRequestProto,
   StorageInfoProto,
 } from '@rfs/protocol/messages';
 import {
@@ -42,6 +43,7 @@ import {
   decodeStorageReport,
   decodeVolumeFailures,
   type MonotonicToWallClockOffset,
+  toBlockRef,
 } from '../clients/index.js';
 import type { DatanodesOfReleaseProto } from '../generated/raft.js';
 import { type ClusterIdentityRow, readMigrationTrial, type StateMachine } from '../namespace/index.js';
@@ -151,6 +153,11 @@ export class DatanodeService {
   /** The datanodes to which a datanode may connect. */
   registeredDatanodes(): DatanodeIDProto[] {
     return Array.from(this.blocks.datanodes.all(), ({ registration }) => datanodeIdMessage(registration));
+  }
+
+  /** See `BlockRecovery.isLongestReplica`. */
+  isLongestReplica({ block, datanodeUuid }: RfsCheckReplicaLengthRequestProto): boolean {
+    return this.blocks.isLongestReplica(toBlockRef(block), datanodeUuid);
   }
 
   /** Forgets the datanodes that have left the cluster, after their storages. Must be called periodically. */

@@ -16,7 +16,8 @@ import {
   blockTokenAuthenticator,
   type IpcDeps,
 } from '../../ipc/index.js';
-import type { BlockPoolService } from '../../reports/index.js';
+import { type BlockPoolService, isLongestReplica } from '../../reports/index.js';
+import { blockToProto } from '../../transfer/index.js';
 import { type DatanodeBaseServices, hostNameOf } from '../base-services.js';
 import type { DataLayer } from '../data-layer.js';
 import { volumeLocations } from '../settings.js';
@@ -29,6 +30,7 @@ import type { BlockPool } from '../storage/block-pool.js';
 export async function openIpcServer(
   base: DatanodeBaseServices,
   data: DataLayer,
+  datanodeUuid: string,
   admin: Pick<IpcDeps, 'refreshNamenodes' | 'shutDown'>,
 ): Promise<Address> {
   const { config, env, lifecycle, groups, access } = base;
@@ -58,6 +60,11 @@ export async function openIpcServer(
     ),
     settings: reconfiguration,
     ...admin,
+    isLongestReplica: (replica) =>
+      isLongestReplica(clock, namenodes.callersFor(replica).flat(), {
+        block: blockToProto(replica),
+        datanodeUuid,
+      }),
     uptimeMs: () => clock.monotonicMs() - startedMs,
     pause: () => new Promise(defer),
     balancerBandwidth: () => balancing.bytesPerSecond,

@@ -71,6 +71,13 @@ export function initReplicaRecovery(
  */
 async function mayHaveLostItsEnd(store: ReplicaStore, view: ReplicaView, block: Block): Promise<boolean> {
   if (view.generationStamp !== block.generationStamp || view.lengthBytes === block.lengthBytes) return false;
+  return isFromBeforeRestart(store, view);
+}
+
+/** True if a replica was last written before this datanode started. A file system may have lost its unsynced bytes since. */
+export async function isFromBeforeRestart(store: ReplicaStore, view: ReplicaView): Promise<boolean> {
+  const state = store.openReplica(view.blockId)?.contentState ?? view.state;
+  if (state !== 'FINALIZED') return state === 'RWR';
   const [stats] = await store.files.stats([(await store.pathsOf(view)).data]);
   return (stats?.modifiedMs ?? 0) < store.openedMs;
 }

@@ -9,6 +9,8 @@ export interface BlockRecoveryItem {
   readonly block: BlockRef;
   readonly newStamp: GenerationStamp;
   readonly locations: readonly DatanodeStorageInfo[];
+  /** See `ExpectedLocations`. */
+  readonly unregistered: number;
   /** For a block group: its policy, and the internal block at each location. */
   readonly group: { readonly policy: ErasureCodingPolicy; readonly blockIndices: readonly number[] } | undefined;
   /** The block after a truncate. Its length is the new one, and its id may be different (copy on truncate). */

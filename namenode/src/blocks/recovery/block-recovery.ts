@@ -9,7 +9,7 @@ import { chooseDatanodeByWeight } from '../datanodes/weights.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { BlockUnderConstruction } from '../map/under-construction.js';
 import type { NamenodeStatus } from '../namenode-status.js';
-import type { RandomSource } from '../types.js';
+import type { BlockRef, RandomSource } from '../types.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
 /** A recovery that has not completed after this many heartbeats is restarted (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
@@ -165,6 +165,7 @@ export class BlockRecovery {
         block: { id, stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) },
         newStamp: recovery.newStamp,
         locations,
+        unregistered: expectedLocationsOf(this.deps, construction).unregistered,
         group: policy && { policy, blockIndices: requested.map(({ blockIndex }) => blockIndex) },
         truncateTo: recovery.truncateTo,
       });
@@ -201,6 +202,25 @@ export class BlockRecovery {
   expectedLocations(block: BlockId): ExpectedLocations {
     const construction = this.find(block);
     return construction === undefined ? NO_EXPECTED_LOCATIONS : expectedLocationsOf(this.deps, construction);
+  }
+
+  /**
+   * True if no datanode that a recovery would wait for can have more bytes than this replica of a replicated block. The
+   * report of a replica says so only if it no longer grows: it is finalized, or its datanode has restarted.
+   */
+  isLongestReplica({ id, stamp, lengthBytes }: BlockRef, datanodeUuid: string): boolean {
+    const { map, status } = this.deps;
+    const slot = map.slotOf(id);
+    if (slot < 0 || map.isPassive(slot, status) || map.stampOf(slot) !== stamp) return false;
+    const construction = map.open.get(slot);
+    if (construction === undefined) return lengthBytes >= map.lengthOf(slot);
+    if (expectedLocationsOf(this.deps, construction).unregistered > 0) return false;
+    return this.locations(slot, construction).every((storage) => {
+      if (storage.datanode.uuid === datanodeUuid) return true;
+      const other = construction.of(storage, 0);
+      if (other?.stamp !== stamp || other.lengthBytes > lengthBytes) return false;
+      return other.finalized || construction.hasRestarted(storage, stamp);
+    });
   }
 
   private find(block: BlockId): BlockUnderConstruction | undefined {

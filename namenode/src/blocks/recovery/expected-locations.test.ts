@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { ReplicaStateProto } from '@rfs/protocol/messages';
 import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 
@@ -36,4 +37,41 @@ test('the pipeline datanodes of a block remain expected locations until they hav
   assert.deepEqual(expectedLocations(cluster), { awaited: [], dead: [names[2]] });
   assert.deepEqual(cluster.blocks.expectedLocations(B).gone, [testDatanodeUuid(9)]);
   assert.equal(cluster.blocks.expectedLocations(8 as BlockId).isWritten, false);
+});
+
+function writtenTo(...datanodes: number[]): BlockManagerHarness {
+  const cluster = new BlockManagerHarness().start(3).lead();
+  cluster.blocks.resetHeartbeatExpiry(cluster.nowMs);
+  const expected = datanodes.map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
+  cluster.blocks.events.blockAllocated(B, STAMP, 1 as InodeId, 3, expected);
+  return cluster;
+}
+
+const isLongest = ({ blocks }: BlockManagerHarness, lengthBytes: number): boolean =>
+  blocks.isLongestReplica({ id: B, stamp: STAMP, lengthBytes }, testDatanodeUuid(0));
+
+test('a replica is the longest only if all others have stopped growing, and are no longer', () => {
+  const cluster = writtenTo(0, 1, 2);
+  cluster.received(B, STAMP, 500, 1);
+  assert.equal(isLongest(cluster, 900), false);
+  cluster.fullReport(2, [{ id: B, stamp: STAMP, lengthBytes: 700, state: ReplicaStateProto.RBW }]);
+  cluster.settle();
+  assert.equal(isLongest(cluster, 900), false);
+  cluster.fullReport(2, [{ id: B, stamp: STAMP, lengthBytes: 700, state: ReplicaStateProto.RWR }]);
+  cluster.settle();
+  assert.deepEqual([isLongest(cluster, 699), isLongest(cluster, 700)], [false, true]);
+});
+
+test('a datanode that has not registered since the start is counted in a recovery, and may have the longest replica', () => {
+  const cluster = writtenTo(0, 9);
+  assert.equal(isLongest(cluster, 900), false);
+  const expected = [0, 9].map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
+  cluster.blocks.events.blockRecoveryStarted(B, STAMP, 0, 1002 as GenerationStamp, -1, expected, 0 as BlockId);
+  const items = cluster.heartbeat(0).flatMap((command) => (command.kind === 'recover' ? command.items : []));
+  assert.deepEqual(
+    items.map(({ locations, unregistered }) => [locations.length, unregistered]),
+    [[1, 1]],
+  );
+  cluster.silence(heartbeatExpiryMs(DEFAULT_BLOCK_MANAGER_CONFIG));
+  assert.equal(isLongest(cluster, 900), true);
 });

@@ -16,13 +16,21 @@ export interface ExpectedLocations {
    * The names of the datanodes that are temporarily unreachable or were not queried yet. Their state will become known.
    */
   readonly awaited: readonly string[];
+  /** How many of those cannot be listed as locations, because they or their storages have not registered with this node. */
+  readonly unregistered: number;
   /** The dead datanodes. Any data on them is available only if they return. */
   readonly dead: readonly { readonly datanode: Datanode; readonly storageId: string }[];
   /** The ids of unknown datanodes that should have registered by now. They may have been replaced. */
   readonly gone: readonly string[];
 }
 
-export const NO_EXPECTED_LOCATIONS: ExpectedLocations = { isWritten: false, awaited: [], dead: [], gone: [] };
+export const NO_EXPECTED_LOCATIONS: ExpectedLocations = {
+  isWritten: false,
+  awaited: [],
+  unregistered: 0,
+  dead: [],
+  gone: [],
+};
 
 interface Deps {
   readonly config: BlockManagerConfig;
@@ -38,17 +46,19 @@ export function expectedLocationsOf(
   const awaited: string[] = [];
   const dead: { datanode: Datanode; storageId: string }[] = [];
   const gone: string[] = [];
+  let unregistered = 0;
   for (const { datanodeUuid, storageId } of expected) {
     // Skip a failed internal block of a block group.
     if (datanodeUuid === '') continue;
     const datanode = datanodes.get(datanodeUuid);
-    if (datanode === undefined) {
+    if (datanode === undefined || (datanode.alive && datanode.storages.length === 0)) {
       // The datanode has not registered since this node started to receive heartbeats.
       const isLate = liveness.listenedMs() >= heartbeatExpiryMs(config);
       (isLate ? gone : awaited).push(datanodeUuid);
+      if (!isLate) unregistered++;
     } else if (!datanode.alive) dead.push({ datanode, storageId });
     else if (!requested.includes(datanode) || datanode.isStale(status.nowMs, config.staleIntervalMs))
       awaited.push(datanode.name);
   }
-  return { isWritten: expected.length > 0, awaited, dead, gone };
+  return { isWritten: expected.length > 0, awaited, unregistered, dead, gone };
 }

@@ -203,15 +203,17 @@ function isSomewhere({ blocks }: LocatedBlockDeps, block: BlockId): boolean {
 }
 
 /**
- * Refuses a reader whose file ends in a block that was written, but none of whose datanodes is known. Without a
- * location, clients would assume that the block is empty.
+ * Refuses a reader whose file ends in a block that was written, if only datanodes that are not known may have it. Clients
+ * assume that a block is empty if none of its locations has a replica.
  */
 export function checkLastBlockHasLocations(
   source: LocatedBlockDeps,
   { last }: FileBlocks,
   response: LocatedBlocksProto,
 ) {
-  if (last === undefined || response.isLastBlockComplete || response.lastBlock?.locs.length !== 0) return undefined;
-  if (!isSomewhere(source, last.id)) return undefined;
+  if (last === undefined || response.isLastBlockComplete || response.lastBlock === undefined) return undefined;
+  const { isWritten, unregistered } = source.blocks.expectedLocations(last.id);
+  const isUnreported = unregistered > 0 && source.blocks.inspect(last.id)?.replicas.length === 0;
+  if (!isWritten || (response.lastBlock.locs.length > 0 && !isUnreported)) return undefined;
   return failure('IOException', `No datanode is known that has the last block of the file, blk_${idToText(last.id)}`);
 }

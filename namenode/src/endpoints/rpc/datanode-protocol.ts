@@ -69,6 +69,7 @@ export function addDatanodeProtocol(
     reportBadBlocks: (call, request) => changes.reportBadBlocks(request.blocks, call),
     commitBlockSynchronization: (call, request) => changes.commitBlockSynchronization(request, call),
     rfsCheckWriter: (call, request) => writers.serve(request, call),
+    rfsCheckReplicaLength: (call, request) => call.reply({ isLongest: service.isLongestReplica(request) }),
     rfsListDatanodes: (call) => call.reply({ datanodes: service.registeredDatanodes() }),
   };
   table.add(protocols.datanode, withAuthorization(gate, handlers));

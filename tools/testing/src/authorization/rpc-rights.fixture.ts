@@ -195,6 +195,7 @@ const datanode: Rights<typeof protocols.datanode.methods> = {
   },
   rfsListDatanodes: {},
   rfsCheckWriter: { block, user: '' },
+  rfsCheckReplicaLength: { block, datanodeUuid: '' },
 };
 
 /** In HDFS, only `versionRequest` is open to everybody. But only users that may make the other calls need it. */

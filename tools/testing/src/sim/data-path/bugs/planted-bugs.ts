@@ -49,7 +49,13 @@ export const DATA_PATH_BUGS: Readonly<Record<string, readonly SourcePatch[]>> = 
     { module: RECOVERY, right: 'maxOf(lengthsOf(eligible))', wrong: 'minOf(lengthsOf(eligible))' },
   ],
   'a recovery does not wait for a datanode that may have the only complete replica': [
-    { module: RECOVERY, after: 'if (', right: 'failed > 0', wrong: 'false' },
+    { module: RECOVERY, after: 'if (', right: 'absent > 0', wrong: 'false' },
+  ],
+  'a recovery does not wait for a datanode that the namenode has forgotten in a restart': [
+    { module: RECOVERY, right: 'failed + rfsUnregistered', wrong: 'failed' },
+  ],
+  'a reader gets the length of any restarted replica': [
+    { module: 'datanode/dist/ipc/client-datanode.js', right: 'await isFromBeforeRestart(store, view)', wrong: 'false' },
   ],
   'a recovery omits the datanodes that were heard before its primary': [
     {
