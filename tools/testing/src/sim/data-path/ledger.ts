@@ -213,7 +213,8 @@ export class Ledger {
    */
   excuseLosses(files: readonly LedgerFile[] = this.files): void {
     const disks = this.world.datanodes.flatMap((machine) => machine.disks);
-    if (disks.every(({ losses, condition }) => losses === 0 && condition !== 'failed')) return;
+    const isLossless = disks.every(({ losses, condition }) => losses === 0 && condition !== 'failed');
+    if (isLossless && !this.hasLostBlocks) return;
     const replicasOf = this.scanDisks();
     const isReadable = ({ disk }: DiskReplica): boolean => disk.condition !== 'failed';
     const hasFailedDisk = disks.some(({ condition }) => condition === 'failed');
@@ -223,7 +224,7 @@ export class Ledger {
         continue;
       }
       const unaffected = this.prefixOn(file, replicasOf, (each) => isReadable(each) && !each.isTorn);
-      const readable = hasFailedDisk ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
+      const readable = hasFailedDisk || file.mayBeDamaged ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
       const safe = Math.min(readable, Math.max(unaffected, file.syncedBytes));
       file.promiseAtMost(safe);
       // A lease recovery closes the file if only the end of its last block is lost. It never removes a block that had data.
