@@ -10,7 +10,7 @@ import type { DataPathWorld } from './world.js';
 
 /** After the faults, every file must be closed and have its replicas within this time. */
 const SETTLE_MS = 300_000;
-/** If blocks were lost, the operator ends a safe mode that lasts for this long (docs/guides/emergencies/power-loss.md). */
+/** If blocks may be lost, the operator ends a safe mode that lasts for this long (docs/guides/emergencies/power-loss.md). */
 const SAFE_MODE_MS = 60_000;
 const POLL_MS = 2000;
 
@@ -19,7 +19,7 @@ export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: D
   const beganMs = client.process.monotonicMs();
   const untilMs = beganMs + SETTLE_MS;
   const inspect = async (file: LedgerFile): Promise<void> => {
-    if (ledger.hasLostBlocks && client.process.monotonicMs() > beganMs + SAFE_MODE_MS)
+    if (ledger.hasLosses && client.process.monotonicMs() > beganMs + SAFE_MODE_MS)
       await client.dfs.safeMode(SafeModeActionProto.SAFEMODE_LEAVE);
     const isClosed = await client.settleIfClosed(file);
     if (!file.mayBeDamaged && !isClosed) throw new Error('it is still open');
@@ -28,21 +28,28 @@ export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: D
     if (!isClosed) ledger.checkSalvageable(file);
     else if (file.flushedBytes > 0) await client.read(file, 0, file.flushedBytes);
   };
-  for (const file of ledger.files) {
-    for (
-      let error = await client.attempt(inspect(file));
-      error !== undefined;
-      error = await client.attempt(inspect(file))
-    ) {
-      const { message } = error;
+  const repeat = async (work: () => Promise<void>, describe: (error: Error) => string): Promise<void> => {
+    for (;;) {
+      const error = await client.attempt(work());
+      if (error === undefined) return;
       assertInvariant(
         client.process.monotonicMs() < untilMs,
         'liveness',
-        () => `${file.path} after ${SETTLE_MS} ms: ${message}${ledger.describe(file)}`,
+        () => `after ${SETTLE_MS} ms: ${describe(error)}`,
       );
       await pause(client.process, POLL_MS);
     }
-  }
+  };
+  for (const file of ledger.files)
+    await repeat(
+      () => inspect(file),
+      ({ message }) => `${file.path}: ${message}${ledger.describe(file)}`,
+    );
+  for (const file of ledger.hasLosses ? [] : ledger.snapshotFiles)
+    await repeat(
+      () => client.read(file, 0, file.bytes.length),
+      ({ message }) => `${file.path}: ${message}`,
+    );
 }
 
 /** Throws unless each block has exactly its replicas, and each replica that the namenode offers has the right bytes. */

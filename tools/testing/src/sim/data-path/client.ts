@@ -7,7 +7,7 @@ import { SIM_SUPERUSER } from '../clients/calls.js';
 import { SIM_EC_POLICY } from '../model/model-block-groups.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
 import { drawInitialWallClockMs, type SimProcess } from '../world/process.js';
-import { commonPrefixBytes, type Ledger, LedgerFile } from './ledger.js';
+import { commonPrefixBytes, DIRECTORY, type Ledger, LedgerFile } from './ledger.js';
 import { SimThreadNetwork } from './machines/sockets.js';
 import type { SimHost } from './machines/tcp.js';
 import { type ClientJob, pick } from './plan.js';
@@ -15,6 +15,7 @@ import type { DataPathWorld } from './world.js';
 
 const MAX_FILES = 12;
 const MAX_STEPS = 16;
+const READER_PAUSE_MS = 3000;
 const POLL_MS = 1000;
 /** A client that wants a file closed asks this often. A new lease recovery would preempt the running one. */
 const [RECOVERY_POLLS, POLLS_PER_RECOVERY] = [12, 4];
@@ -85,15 +86,26 @@ export class DataPathClient {
     this.process.run(() => void this.attempt(this.dfs.recoverLease(path)).catch(this.world.site.fail));
   }
 
-  /** Reads a range. It must be right, and reach as far as was promised when the read began. Throws the client's errors. */
-  async read(file: LedgerFile, position: number, lengthBytes: number): Promise<void> {
-    const { path, epoch, flushedBytes } = file;
+  /**
+   * Reads a range, in several parts with pauses in between. It must be from one version of the file, and reach as far as was
+   * promised when the read began. Throws the client's errors.
+   */
+  async read(file: LedgerFile, position: number, lengthBytes: number, parts = 1): Promise<void> {
+    const { path, formerVersions, flushedBytes } = file;
+    const versionsBefore = formerVersions.length;
     const stream = await this.dfs.open(path);
     const into = new Uint8Array(lengthBytes);
-    const count = await stream.read(position, into);
-    if (file.epoch !== epoch) return;
-    const right = commonPrefixBytes(into.subarray(0, count), (file.untruncated ?? file.bytes).subarray(position));
+    let count = 0;
+    for (let part = 1; part <= parts; part++) {
+      if (part > 1) await pause(this.process, this.random.below(READER_PAUSE_MS));
+      count += await stream.read(position + count, into.subarray(count, Math.ceil((lengthBytes * part) / parts)));
+    }
+    const versions = [...formerVersions.slice(versionsBefore), file.untruncated ?? file.bytes];
+    const right = Math.max(
+      ...versions.map((each) => commonPrefixBytes(into.subarray(0, count), each.subarray(position))),
+    );
     assertInvariant(right === count, 'read', () => `a reader of ${path} gets a wrong byte at ${position + right}`);
+    if (versions.length > 1) return;
     const promised = Math.min(flushedBytes, file.flushedBytes, position + lengthBytes);
     assertInvariant(
       position + count >= promised,
@@ -123,19 +135,20 @@ export class DataPathClient {
   }
 
   private async run(job: ClientJob): Promise<void> {
-    const { files } = this.ledger;
+    const { files, snapshotFiles } = this.ledger;
     const fits = (file: LedgerFile): boolean => {
       if (job === 'read' || job === 'delete') return job === 'read' || !file.owner?.isAlive;
       if (file.owner?.isAlive) return false;
       return job === 'recover' ? !file.isSettled : file.isSettled && !file.isStriped && !file.mayBeDamaged;
     };
     if (job === 'create') return files.length < MAX_FILES ? this.create() : this.run('delete');
-    const candidates = files.filter(fits);
+    const candidates = [...files.filter(fits), ...(job === 'read' ? snapshotFiles.slice(-2) : [])];
     if (candidates.length === 0) return;
     const file = pick(this.random, candidates);
     const position = this.random.below(2) * this.random.below(file.bytes.length + 1);
     this.log.info(job, { path: file.path, lengthBytes: file.bytes.length, position });
-    if (job === 'read') return this.read(file, position, file.bytes.length + 1 - position);
+    if (job === 'read')
+      return this.read(file, position, file.bytes.length + 1 - position, pick(this.random, [1, 1, 1, 3]));
     file.owner = this;
     try {
       await this.change(job, file, position);
@@ -154,11 +167,12 @@ export class DataPathClient {
       }
       case 'truncate':
         return this.truncate(file, position);
-      case 'replicate':
-        return void (await dfs.setReplication(
-          file.path,
-          pick(random, [1, 2, 3].slice(this.world.plan.scenario === 'mixed' ? 0 : 2)),
-        ));
+      case 'replicate': {
+        const replication = this.world.plan.scenario === 'mixed' ? 1 + random.below(3) : 3;
+        file.lowestReplication = Math.min(file.lowestReplication, replication);
+        this.ledger.excuseLosses([file]);
+        return void (await dfs.setReplication(file.path, replication));
+      }
       case 'recover':
         for (let polls = 0; polls < RECOVERY_POLLS && !(await this.settleIfClosed(file)); polls++) {
           if (polls % POLLS_PER_RECOVERY === 0) await dfs.recoverLease(file.path);
@@ -179,13 +193,14 @@ export class DataPathClient {
   private async create(): Promise<void> {
     const { random } = this;
     const { plan } = this.world;
-    const file = new LedgerFile(`/f${++this.counts.files}`, plan.isStriped && random.below(2) === 0);
+    const file = new LedgerFile(`${DIRECTORY}/f${++this.counts.files}`, plan.isStriped && random.below(2) === 0);
     const syncBlocks = random.below(4) === 0;
     const layout = file.isStriped
       ? { ecPolicyName: SIM_EC_POLICY.name }
       : { replication: pick(random, plan.replications) };
     this.log.info('create', { path: file.path, syncBlocks, ...layout });
     const stream = await this.dfs.create(file.path, { syncBlocks, ...layout });
+    file.lowestReplication = layout.replication ?? 1;
     file.owner = this;
     this.ledger.files.push(file);
     await this.write(file, stream, syncBlocks);
@@ -193,6 +208,7 @@ export class DataPathClient {
   }
 
   private async truncate(file: LedgerFile, lengthBytes: number): Promise<void> {
+    if (this.world.plan.takesSnapshots && this.random.below(2) === 0) await this.takeSnapshot(file);
     // While the outcome is unknown, the call may still take effect at any time.
     this.ledger.forget(file);
     await this.dfs.truncate(file.path, lengthBytes);
@@ -202,6 +218,15 @@ export class DataPathClient {
     file.promiseAtMost(lengthBytes);
     file.isSettled = false;
     this.ledger.excuseLosses([file]);
+  }
+
+  private async takeSnapshot({ path, bytes }: LedgerFile): Promise<void> {
+    await this.dfs.snapshots.allow(DIRECTORY);
+    const snapshot = await this.dfs.snapshots.create(DIRECTORY, `s${this.world.site.scheduler.eventCount}`);
+    const kept = new LedgerFile(snapshot + path.slice(DIRECTORY.length), false);
+    kept.bytes = bytes;
+    kept.flushedBytes = bytes.length;
+    this.ledger.snapshotFiles.push(kept);
   }
 
   private async write(file: LedgerFile, stream: DfsOutputStream, syncBlocks: boolean): Promise<void> {

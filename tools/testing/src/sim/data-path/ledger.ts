@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { type BlockId, idToText } from '@rfs/base/ids';
 import { internalBlocksOf, SIM_EC_POLICY, STRIPE_BYTES } from '../model/model-block-groups.js';
 import type { ModelBlock, ModelInode } from '../model/model-files.js';
@@ -5,6 +6,9 @@ import { assertInvariant } from '../world/invariant.js';
 import type { DatanodeMachine } from './machines/datanode.js';
 import type { SimDisk, SimInode } from './machines/disk.js';
 import type { DataPathWorld } from './world.js';
+
+/** The directory of all files. */
+export const DIRECTORY = '/d';
 
 /** What clients have written to a file, and what they were promised (docs/explanation/guarantees.md). */
 export class LedgerFile {
@@ -23,8 +27,10 @@ export class LedgerFile {
   isSettled = false;
   /** A fault that the guarantees exclude has taken bytes. The file may never close, or stay partly unreadable. */
   mayBeDamaged = false;
-  /** Changes whenever bytes are taken back, so that a concurrent reader may see either content. */
-  epoch = 0;
+  /** The content before each time that bytes were taken back. A concurrent reader may get it. */
+  readonly formerVersions: Uint8Array[] = [];
+  /** The lowest replication that a client has asked for. */
+  lowestReplication = Number.POSITIVE_INFINITY;
   /** The client that changes the file. */
   owner: { readonly isAlive: boolean } | undefined;
 
@@ -58,28 +64,25 @@ const META_FILE = /\/(?:rbw|finalized)\/(?:.*\/)?blk_(-?\d+)_(\d+)\.meta$/;
 /** The files of all clients. It compares their promises with the disks, and withdraws those that a fault has voided. */
 export class Ledger {
   readonly files: LedgerFile[] = [];
+  /** Closed files in snapshots. Their paths begin with that of the snapshot. */
+  readonly snapshotFiles: LedgerFile[] = [];
+  /** True once a disk has failed or lost unsynced data. */
+  hasLosses = false;
   private readonly world: DataPathWorld;
-  private hasForgottenDamage = false;
 
   constructor(world: DataPathWorld) {
     this.world = world;
   }
 
-  /** True if the namespace may have a block that no datanode has. */
-  get hasLostBlocks(): boolean {
-    return this.hasForgottenDamage || this.files.some(({ mayBeDamaged }) => mayBeDamaged);
-  }
-
   /** Nothing is expected of the file any more. */
   forget(file: LedgerFile): void {
-    file.epoch++;
-    this.hasForgottenDamage ||= file.mayBeDamaged;
+    file.formerVersions.push(file.untruncated ?? file.bytes);
     if (this.files.includes(file)) this.files.splice(this.files.indexOf(file), 1);
   }
 
   /** The file in the namespace, as the log has it now. */
   inodeOf({ path }: LedgerFile): ModelInode {
-    return this.world.cluster.history.root.children!.get(path.slice(1))!;
+    return this.world.cluster.history.root.children!.get(DIRECTORY.slice(1))!.children!.get(posix.basename(path))!;
   }
 
   /** Reads all disks. The result finds the replicas of a block, whatever their generation stamps. */
@@ -200,21 +203,27 @@ export class Ledger {
     const what = () =>
       `${path} is closed with ${lengthBytes} bytes, but ${flushedBytes} were acknowledged and ${bytes.length} written`;
     assertInvariant(flushedBytes <= lengthBytes && lengthBytes <= bytes.length, 'length', what);
-    if (lengthBytes < (file.untruncated ?? bytes).length) file.epoch++;
+    const former = file.untruncated ?? bytes;
+    if (lengthBytes < former.length) file.formerVersions.push(former);
     file.untruncated = undefined;
     file.bytes = bytes.subarray(0, lengthBytes);
     if (!file.mayBeDamaged) file.flushedBytes = lengthBytes;
     file.isSettled = true;
   }
 
+  /** Call it after disks have failed or lost unsynced bytes. */
+  recordLoss(): void {
+    this.hasLosses = true;
+    this.excuseLosses(this.files);
+  }
+
   /**
-   * Call it after disks have failed or lost unsynced bytes. Flushed bytes stay promised if a current replica has them that
+   * Withdraws the promises that losses have voided. Flushed bytes stay promised if a current replica has them that
    * was not affected, and synced bytes unless their disks have failed.
    */
-  excuseLosses(files: readonly LedgerFile[] = this.files): void {
+  excuseLosses(files: readonly LedgerFile[]): void {
+    if (!this.hasLosses) return;
     const disks = this.world.datanodes.flatMap((machine) => machine.disks);
-    const isLossless = disks.every(({ losses, condition }) => losses === 0 && condition !== 'failed');
-    if (isLossless && !this.hasLostBlocks) return;
     const replicasOf = this.scanDisks();
     const isReadable = ({ disk }: DiskReplica): boolean => disk.condition !== 'failed';
     const hasFailedDisk = disks.some(({ condition }) => condition === 'failed');
@@ -223,8 +232,10 @@ export class Ledger {
         this.excuseLostGroups(file, replicasOf);
         continue;
       }
+      this.excuseUnnoticedLosses(file, replicasOf);
       const unaffected = this.prefixOn(file, replicasOf, (each) => isReadable(each) && !each.isTorn);
-      const readable = hasFailedDisk || file.mayBeDamaged ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
+      const readable =
+        hasFailedDisk || file.mayBeDamaged ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
       const safe = Math.min(readable, Math.max(unaffected, file.syncedBytes));
       file.promiseAtMost(safe);
       // A lease recovery closes the file if only the end of its last block is lost. It never removes a block that had data.
@@ -245,6 +256,18 @@ export class Ledger {
         (!dead.includes(machine) && disk.condition !== 'failed' && (!isTorn || file.syncedBytes === file.flushedBytes));
       file.promiseAtMost(this.prefixOn(file, replicasOf, counts));
     }
+  }
+
+  /** A namenode that does not know of a loss yet may keep only the lost replicas, and delete the others as excess. */
+  private excuseUnnoticedLosses(file: LedgerFile, replicasOf: (id: number) => DiskReplica[]): void {
+    const { blocks, blockSizeBytes } = this.inodeOf(file);
+    const isLost = ({ isTorn, disk }: DiskReplica): boolean => isTorn || disk.condition === 'failed';
+    const at = blocks.findIndex(
+      ({ id, state }) => state === 'complete' && replicasOf(id).filter(isLost).length >= file.lowestReplication,
+    );
+    if (at < 0) return;
+    file.promiseAtMost(at * blockSizeBytes);
+    file.mayBeDamaged = true;
   }
 
   /** An erasure-coded file stays promised up to the first group that has lost more internal blocks than it has parity blocks. */

@@ -224,7 +224,7 @@ export class DataPathNemesis {
     'full disk': (machine) => this.afflict(machine, 'full'),
     'failed disk': (machine) => {
       this.afflict(machine, 'failed');
-      this.ledger.excuseLosses();
+      this.ledger.recordLoss();
       return () => {
         machine.replaceFailedDisks();
         machine.start();
@@ -290,7 +290,7 @@ export class DataPathNemesis {
       this.after(random.below(world.plan.outageMs), () => machine.start());
     }
     for (const { client } of this.clients) if (random.below(2) === 0) client.process.end();
-    this.ledger.excuseLosses();
+    this.ledger.recordLoss();
     return () => {
       for (const machine of stopped) machine.start();
     };

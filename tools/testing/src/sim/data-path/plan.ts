@@ -102,6 +102,8 @@ export function drawPlan(seed: number) {
     writeBytes: one(40, 1500, 10_000),
     socketBufferBytes: one(700, 8192, 1 << 20),
     socketTimeoutMs: scenario === 'short pauses' ? 60_000 : one(3000, 10_000, 60_000),
+    /** Half of all truncates follow a snapshot, so that the last block is copied. */
+    takesSnapshots: one(true, false, false),
     hasBlockTokens: one(true, false, false),
     syncsOnClose: one(true, false, false, false),
     replacesDatanodes: scenario === 'mixed' ? one('DEFAULT', 'ALWAYS', 'NEVER') : 'DEFAULT',

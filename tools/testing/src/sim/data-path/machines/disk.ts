@@ -36,8 +36,6 @@ interface JournalEntry {
 export class SimDisk {
   readonly root: string;
   readonly files = new Map<string, SimInode>();
-  /** How often unsynced data was lost. */
-  losses = 0;
   /** A failed disk refuses all calls, and a hung one completes none. */
   condition: 'good' | 'slow' | 'hung' | 'full' | 'failed' = 'good';
   /** Is called with each change of the page cache. */
@@ -173,7 +171,6 @@ export class SimDisk {
       inode.isTorn ||= Buffer.compare(inode.bytes, bytes) !== 0;
     }
     this.syncAll();
-    this.losses++;
   }
 
   private writeBack(inode: SimInode): void {
