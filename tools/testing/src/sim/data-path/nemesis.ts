@@ -13,6 +13,8 @@ import type { DataPathWorld } from './world.js';
 const ROLLING_PAUSE_MS = 4000;
 const SHORT_PAUSE_MS = 15_000;
 const POLL_MS = 250;
+/** A datanode usually registers within this time after its start. */
+const REGISTRATION_MS = 1000;
 /** After the outages of a prelude, this is enough to end all waits that they have begun, beyond the socket timeout. */
 const CALM_MS = 30_000;
 /** An aimed fault strikes at one of this many next changes. */
@@ -287,13 +289,21 @@ export class DataPathNemesis {
       if (loses) lose(machine);
       else machine.kill();
       stopped.push(machine);
-      this.after(random.below(world.plan.outageMs), () => machine.start());
+      this.after(random.below(world.plan.outageMs), () => {
+        machine.start();
+        if (world.plan.recoversEagerly) this.after(random.below(REGISTRATION_MS), () => this.recoverOrphans());
+      });
     }
     for (const { client } of this.clients) if (random.below(2) === 0) client.process.end();
     this.ledger.recordLoss();
     return () => {
       for (const machine of stopped) machine.start();
     };
+  }
+
+  private recoverOrphans(): void {
+    const { client } = pick(this.random, this.clients);
+    for (const file of this.ledger.files) if (!file.isSettled && !file.owner?.isAlive) client.takeLease(file);
   }
 
   private after(delayMs: number, action: () => void): void {

@@ -71,6 +71,8 @@ export function drawPlan(seed: number) {
     outageMs: one(500, 3000, 10_000, 30_000),
     /** A fault may wait for one of the next changes of a file or a directory, and strike the datanode that makes it. */
     aims: one<SimDiskChange | undefined>(undefined, 'content', 'directory'),
+    /** When a datanode returns from a power cut, the files of dead writers are recovered at once, as HBase does with its logs. */
+    recoversEagerly: one(true, true, false),
     /** How long outages precede the silent datanode. */
     preludeMs: one(0, 15_000, 15_000),
     /** How many faults may last at the same time. */
