@@ -14,11 +14,10 @@ import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import { BlockSlotSet } from '../map/slot-collections.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import { type BlockRef, BlockState } from '../types.js';
+import { isInternalBlockRedundant } from './surplus-internal-blocks.js';
 
 /** Between one and two times this many removed blocks are remembered, in at most 50 MB off the heap. */
 const REMOVED_BLOCKS = 1_000_000;
-
-import { isInternalBlockRedundant } from './surplus-internal-blocks.js';
 
 /** Limits the number of outdated queue entries that are skipped for one heartbeat response. */
 const ENTRIES_PER_COMMAND = 4;
