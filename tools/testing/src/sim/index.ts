@@ -1,2 +1,2 @@
 export type { SimOptions, SimReport } from './options.js';
-export { findPlantedBug, ROLLING_UPGRADE_SIM_OPTIONS, runClusterSimulation } from './simulate.js';
+export { runClusterSimulation, SIM_EVENTS } from './simulate.js';

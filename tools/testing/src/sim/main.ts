@@ -1,22 +1,25 @@
 import { parseArgs } from 'node:util';
 import { PLANTED_BUGS, type PlantedBug } from './bugs/planted-bugs.js';
-import type { SimReport } from './options.js';
-import { findPlantedBug, ROLLING_UPGRADE_SIM_OPTIONS, runClusterSimulation } from './simulate.js';
+import { findPlantedBug } from './bugs/search.js';
+import type { SimOptions, SimReport } from './options.js';
+import { drawSimPlan } from './plan.js';
+import { runClusterSimulation, SIM_EVENTS } from './simulate.js';
 import { runVolumeSimulation } from './volumes/volume-simulation.js';
 
 const HELP = `npm run sim -- [options]
 
-Runs whole clusters in one process, with faults; the same seed does the same.
+Runs whole clusters in one process, with faults; the same seed does the same. Each seed draws
+its own world: the machines, the kinds of faults and jobs, their rates, timeouts and sizes.
 
   --seed S     the first seed [1]
   --runs R     so many seeds, from the first on [1]
-  --events N   events of a run, before all is left to become well again [100000]
+  --events N   events of a run, before all is left to become well again [${SIM_EVENTS}]
   --faults MS  between two faults, on average; 0 for none [as the seed says]
   --think MS   between two wishes of a client, on average [as the seed says]
   --datanodes N  0 for files without blocks [as the seed says]
   --racks N    the datanodes are spread over so many racks [as the seed says]
   --nameservices N  a federation of so many groups, whose subtrees move [1]
-  --upgrades   the members are upgraded one by one; then there are no snapshots
+  --upgrades   the members are upgraded one by one
   --zones      clients make encryption zones [as the seed says]
   --caches     clients make cache directives [as the seed says]
   --retains    deleted entries are retained, and clients undelete them [as the seed says]
@@ -25,15 +28,17 @@ Runs whole clusters in one process, with faults; the same seed does the same.
   --ring       blocks are placed by consistent hashing
   --remote     the namespace is in a remote store
   --backups    namenodes take backups, and each is restored and checked
+  --world      print the world of each seed instead of running it
   --starts N   instead of a cluster: N starts of one datanode's real store, with an operator who makes mistakes
-  --bug NAME   look for the planted bugs whose names contain this; "all" for each
+  --bug NAME   look for the planted bugs whose names contain this, or for "all": skip the seeds
+               whose world lacks what the bug needs, and run up to R others
 `;
 
 const { values } = parseArgs({
   options: {
     seed: { type: 'string', default: '1' },
     runs: { type: 'string', default: '1' },
-    events: { type: 'string', default: '100000' },
+    events: { type: 'string', default: String(SIM_EVENTS) },
     faults: { type: 'string' },
     think: { type: 'string' },
     datanodes: { type: 'string' },
@@ -48,6 +53,7 @@ const { values } = parseArgs({
     ring: { type: 'boolean' },
     remote: { type: 'boolean' },
     backups: { type: 'boolean' },
+    world: { type: 'boolean' },
     starts: { type: 'string' },
     bug: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -63,7 +69,7 @@ const printLine = (text: string): void => {
 if (values.help) printLine(HELP);
 else if (values.starts !== undefined) await simulateAllVolumes(Number(values.starts));
 else if (values.bug === undefined) simulateAll();
-else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) tryAll(bug);
+else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) search(bug);
 
 function simulateAll(): void {
   const { faults, think, datanodes, racks, nameservices } = values;
@@ -74,7 +80,7 @@ function simulateAll(): void {
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
     ...(racks !== undefined && { racks: Number(racks) }),
     ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
-    ...(values.upgrades && ROLLING_UPGRADE_SIM_OPTIONS),
+    ...(values.upgrades && { upgrades: true }),
     ...(values.groups && { groups: true }),
     ...(values.ring && { ring: true }),
     ...(values.remote && { remote: true }),
@@ -85,6 +91,10 @@ function simulateAll(): void {
     ...(values.retains && { retains: true }),
   };
   for (let seed = first; seed < first + runs; seed++) {
+    if (values.world) {
+      printLine(describeWorld({ seed, ...options }));
+      continue;
+    }
     const report = runClusterSimulation({ seed, ...options });
     printLine(lineOf(report));
     if (report.violation === undefined) continue;
@@ -125,16 +135,22 @@ function again(seed: number): string {
   ].join(' ');
 }
 
-function tryAll(bug: PlantedBug): void {
-  const missed: number[] = [];
-  let latest = 0;
-  for (let seed = first; seed < first + runs; seed++) {
-    const violation = findPlantedBug(bug, seed);
-    if (violation === undefined) missed.push(seed);
-    else latest = Math.max(latest, violation.atEvent);
-  }
-  printLine(`${bug.name}: found by event ${latest} of ${bug.events}; missed with seeds: ${missed.join(' ') || 'none'}`);
-  if (missed.length > 0) process.exitCode = 1;
+function describeWorld(options: SimOptions): string {
+  const { faults, jobs, ...rest } = drawSimPlan(options);
+  const [faultKinds, jobKinds] = [faults, jobs].map((mix) =>
+    [...mix].map(([kind, { isHeavy }]) => (isHeavy ? `${kind} (heavy)` : kind)).join(', '),
+  );
+  return `${JSON.stringify(rest)}\n  faults: ${faultKinds}\n  jobs: ${jobKinds}`;
+}
+
+function search(bug: PlantedBug): void {
+  const { drawn, run, violation } = findPlantedBug(bug, first, runs);
+  const outcome =
+    violation === undefined
+      ? 'not found'
+      : `seed ${first + drawn - 1} at event ${violation.atEvent}: ${violation.message.split('\n')[0]}`;
+  printLine(`${bug.name}: ${drawn} seeds drawn, ${run} run; ${outcome}`);
+  if (violation === undefined) process.exitCode = 1;
 }
 
 function lineOf(report: SimReport): string {

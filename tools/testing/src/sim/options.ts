@@ -1,5 +1,7 @@
+import type { SimSettings } from './settings.js';
+
 /**
- * The parts of a simulated cluster, and the faults that happen in it. Options that are not set are drawn from the seed.
+ * The parts of a simulated cluster, and the faults that happen in it. `drawSimPlan` draws those that are not set.
  */
 export interface SimOptions {
   readonly seed: number | string;
@@ -38,23 +40,19 @@ export interface SimOptions {
   readonly remote?: boolean;
   /** Namenodes take backups, and each is restored and checked. Not drawn from the seed. */
   readonly backups?: boolean;
-  /** Many files ask for more replicas than there are datanodes, so their blocks can never be repaired. */
-  readonly unsatisfiable?: boolean;
   /** The members begin with an older release, and the operator installs the new one on one machine after another. */
   readonly upgrades?: boolean;
   /** dfs.namenode.fs-limits.min-block-size, if it is not the default. */
   readonly minBlockBytes?: number;
-  /** The limits of writers' leases, if they are not the short ones of the simulator. */
-  readonly leases?: { readonly softMs: number; readonly hardMs: number };
   /** Only the product's datanodes check them. */
   readonly blockTokens?: boolean;
+  /** Timeouts and sizes. */
+  readonly settings?: SimSettings;
   readonly clients?: number;
   /** Average pause of a client between two jobs, in ms. */
   readonly thinkMs?: number;
   /** Average time between two faults, in ms; 0 for no faults. */
   readonly faultMs?: number;
-  /** Faults that happen much more often than others. */
-  readonly focus?: readonly string[];
 }
 
 /** The result of a run. */
@@ -81,7 +79,6 @@ export interface SimReport {
   readonly jumps: number;
   /** Number of leaders until the faults ended. */
   readonly leaders: number;
-  readonly faults: Readonly<Record<string, number>>;
   /** In a federation: the ranges that have changed their owner, and the renames and deletes in several groups. */
   readonly movedRanges: number;
   readonly coordinatedChanges: number;

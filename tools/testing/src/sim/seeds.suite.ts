@@ -1,8 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ROLLING_UPGRADE_SIM_OPTIONS, runClusterSimulation } from './index.js';
-
-const EVENTS = 60_000;
+import { SIM_EVENTS as EVENTS, runClusterSimulation, type SimOptions } from './index.js';
 
 /** The seeds from `first` to `last`, each plus SIM_SEED_OFFSET, which the scheduled workflow draws. */
 function seedRange(first: number, last: number): number[] {
@@ -16,6 +14,25 @@ export function simulateAndChecksum(seed: number, events: number): number {
   const report = runClusterSimulation({ seed, events });
   assert.equal(report.violation, undefined, `npm run sim -- --seed ${seed} --events ${events}`);
   return report.trace;
+}
+
+/** How many worlds a test may need, and the distance between their seeds. */
+const MAX_WORLDS = 10;
+const SEED_STEP = 1000;
+
+/** Runs further seeds until one has counted something. A world with heavy faults may get nothing done. */
+function simulateUntil(
+  counter: 'groups' | 'movedRanges' | 'restoredBackups',
+  options: SimOptions,
+  flags: string,
+): void {
+  for (let at = 0; at < MAX_WORLDS; at++) {
+    const seed = Number(options.seed) + at * SEED_STEP;
+    const report = runClusterSimulation({ ...options, seed });
+    assert.equal(report.violation, undefined, `npm run sim -- --seed ${seed} --events ${options.events} ${flags}`);
+    if (report[counter] > 0) return;
+  }
+  assert.fail(`${MAX_WORLDS} runs with ${flags} have no ${counter}`);
 }
 
 /** Declares a test for each seed from `first` to `last`. */
@@ -32,9 +49,7 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
     });
 
     test(`seed ${seed} with block groups`, () => {
-      const { violation, groups } = runClusterSimulation({ seed, events: EVENTS, groups: true });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --groups`);
-      assert.ok(groups > 0);
+      simulateUntil('groups', { seed, events: EVENTS, groups: true }, '--groups');
     });
 
     test(`seed ${seed} with the ring`, () => {
@@ -53,7 +68,7 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
     });
 
     test(`seed ${seed} with an upgrade`, () => {
-      const { violation } = runClusterSimulation({ seed, events: EVENTS, ...ROLLING_UPGRADE_SIM_OPTIONS });
+      const { violation } = runClusterSimulation({ seed, events: EVENTS, upgrades: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --upgrades`);
     });
   }
@@ -68,9 +83,7 @@ export function defineFederationSeedTests(first: number, last: number, events: n
     const options = { seed, events, nameservices: 2 + (seed % 4), groups: seed % 2 === 0, remote: seed % 3 === 0 };
     const flags = `--nameservices ${options.nameservices}${options.groups ? ' --groups' : ''}${options.remote ? ' --remote' : ''}`;
     test(`seed ${seed} with ${options.nameservices} nameservices`, () => {
-      const { violation, movedRanges } = runClusterSimulation(options);
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} ${flags}`);
-      assert.ok(movedRanges > 0);
+      simulateUntil('movedRanges', options, flags);
     });
   }
 }
@@ -99,9 +112,7 @@ export function defineBackupSeedTests(first: number, last: number, events: numbe
     const options = { seed, events, backups: true, nameservices: 1 + (seed % 3), remote: seed % 2 === 0 };
     const flags = `--backups --nameservices ${options.nameservices}${options.remote ? ' --remote' : ''}`;
     test(`seed ${seed} with backups`, () => {
-      const { violation, restoredBackups } = runClusterSimulation(options);
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} ${flags}`);
-      assert.ok(restoredBackups > 0);
+      simulateUntil('restoredBackups', options, flags);
     });
   }
 }

@@ -1,3 +1,4 @@
+import type { Random } from '@rfs/base/env';
 import { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from '@rfs/namenode/blocks';
 import type { BlockTokenSettings } from '@rfs/namenode/clients';
 import { HOT_STORAGE_POLICY } from '@rfs/namenode/namespace';
@@ -117,3 +118,47 @@ export const SIM_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   parityScanBytesPerSecond: 100_000,
   parityScanPeriodMs: 60_000,
 };
+
+/** The timeouts and sizes in which a world differs from the constants above. */
+export interface SimSettings {
+  readonly raft?: Partial<typeof SIM_RAFT_SETTINGS>;
+  readonly journal?: Partial<typeof SIM_JOURNAL_LIMITS>;
+  readonly services?: Partial<ServiceConfig>;
+  readonly blocks?: Partial<BlockManagerConfig>;
+}
+
+export function drawSettings(random: Random): SimSettings {
+  const one = <T>(...choices: T[]): T => choices[random.below(choices.length)]!;
+  const heartbeatIntervalMs = one(1000, 1500, 3000);
+  const softMs = one(3000, 8000, 20_000);
+  return {
+    raft: {
+      ...one({ electionTicks: 6, leaseTicks: 3 }, {}, { electionTicks: 20, leaseTicks: 10 }),
+      appendBytes: one(100, 300, 4096),
+      cacheBytes: one(16, 64, 1024) << 10,
+    },
+    journal: { segmentBytes: one(8, 8, 32) << 10, retainedMs: one(2000, 20_000) },
+    services: {
+      leases: { softMs, hardMs: 3 * softMs },
+      completeWaitMs: one(20, 300),
+      purgeEntries: one(1, 4, 100),
+      reencryptionEntries: one(1, 3, 100),
+      federation: { ...SIM_SERVICE_CONFIG.federation, pageEntries: one(2, 4, 50) },
+    },
+    blocks: {
+      heartbeatIntervalMs,
+      staleIntervalMs: 3 * heartbeatIntervalMs + 500,
+      explicitSilenceMs: 2 * heartbeatIntervalMs,
+      minPulledCopyBytes: one(1, 8, 1 << 20),
+      redundancyIntervalMs: one(300, 1000, 3000),
+      pendingTimeoutMs: one(4000, 8000, 20_000),
+      maxReportLeases: one(1, 2, 6),
+      bucketRangeBits: one(1, 1, 4),
+    },
+  };
+}
+
+/** The settings of a world's block managers. */
+export function blockManagerConfigOf({ blocks }: SimSettings): BlockManagerConfig {
+  return { ...SIM_BLOCK_MANAGER_CONFIG, ...blocks };
+}

@@ -1,48 +1,23 @@
-import type { PlantedBug } from './bugs/planted-bugs.js';
 import { BackupChecker } from './checkers/backup-checker.js';
 import { Nemesis } from './faults/nemesis.js';
 import { SimFederation } from './federation/sim-federation.js';
 import type { SimOptions, SimReport } from './options.js';
+import { drawSimPlan } from './plan.js';
 import { SimCluster } from './world/cluster.js';
 import { InvariantViolation } from './world/invariant.js';
 import type { BugHooks } from './world/types.js';
 
-const FAULT_MS = 1500;
-
-/** The options of runs with a rolling upgrade. */
-export const ROLLING_UPGRADE_SIM_OPTIONS: Partial<SimOptions> = { upgrades: true };
-
-/**
- * Looks for a planted bug. Returns what was found. With datanodes, there are only snapshots if the bug needs them, because
- * then clients do more of everything else.
- */
-export function findPlantedBug({ events, options, bugHooks }: PlantedBug, seed: number): SimReport['violation'] {
-  return runClusterSimulation(
-    {
-      seed,
-      events,
-      snapshots: options.datanodes === 0,
-      racks: 1,
-      unsatisfiable: false,
-      zones: false,
-      caches: false,
-      retains: false,
-      ...options,
-    },
-    bugHooks,
-  ).violation;
-}
+/** The events of an ordinary run. */
+export const SIM_EVENTS = 60_000;
 
 /**
  * Runs a cluster with faults and then lets it recover. Errors that the checks find are in the report. Only errors of
  * the simulator itself are thrown.
  */
 export function runClusterSimulation(options: SimOptions, bugHooks: BugHooks = {}): SimReport {
-  const everyMs = options.faultMs ?? FAULT_MS;
-  const federation = (options.nameservices ?? 1) > 1 ? new SimFederation(options, everyMs, bugHooks) : undefined;
+  const federation = (options.nameservices ?? 1) > 1 ? new SimFederation(drawSimPlan(options), bugHooks) : undefined;
   const world = federation?.root ?? new SimCluster(options, bugHooks);
-  const nemesis =
-    everyMs === 0 || federation !== undefined ? undefined : new Nemesis(world, everyMs, options.focus ?? []);
+  if (federation === undefined) new Nemesis(world, world.plan.faultMs);
   const backups = options.backups && new BackupChecker(federation?.groups ?? [world], world.random.fork('backups'));
   let violation: SimReport['violation'];
   let leaders: number | undefined;
@@ -72,7 +47,6 @@ export function runClusterSimulation(options: SimOptions, bugHooks: BugHooks = {
     emptied: world.leaving.emptied,
     jumps: world.remote?.jumps ?? 0,
     leaders: leaders ?? world.raftChecker.leadersSeen,
-    faults: nemesis?.struck ?? {},
     movedRanges: federation?.ledger.movedRanges ?? 0,
     coordinatedChanges: federation?.ledger.coordinatedChanges ?? 0,
     joinedScans: federation?.inspector.scans ?? 0,

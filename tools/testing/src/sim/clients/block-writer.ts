@@ -20,8 +20,6 @@ import {
 const PACKET_PAUSE_MS = 600;
 /** A writer may be so slow to replace a datanode that it has restarted by then. */
 const REPLACEMENT_PAUSE_MS = 4000;
-/** One in this many writers dies before a packet. */
-const DIES_ONE_IN = 12;
 /** One in this many packets is followed by an fsync. */
 const SYNCS_ONE_IN = 4;
 /** One in this many fsyncs has a wrong length. */
@@ -78,7 +76,7 @@ export class SimBlockWriter {
     const { worker, file } = this;
     const { random } = worker;
     for (let left = 1 + random.below(3); left > 0; left--) {
-      if (random.below(DIES_ONE_IN) === 0) {
+      if (random.below(worker.world.plan.diesOneIn) === 0) {
         worker.die();
         return undefined;
       }

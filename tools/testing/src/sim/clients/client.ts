@@ -20,8 +20,6 @@ import type { ClientJobStep, SimClientJob } from './steps.js';
 import { exerciseS3KeyLifecycle, exerciseTokenLifecycle } from './token-jobs.js';
 import { drawClientOperation, drawReplication, SIM_WORKLOAD_PATHS, type SimClientOperation } from './workload.js';
 
-/** How long a client waits for an answer. One in three clients uses the short time. */
-const TIMEOUTS_MS = [2500, 8000, 20_000];
 const RETRY_MS = 150;
 const LOGIN_TIMEOUT_MS = 2500;
 /** For this long, all clients prefer the same path. */
@@ -30,8 +28,7 @@ const HOT_MS = 20_000;
 const REPEAT_ONE_IN = 8;
 /** One in this many changes has the same call id as the change before it. */
 const COLLIDES_ONE_IN = 40;
-/** One in this many changes is held up in the network. Its client retries it, and it arrives after up to LATE_CALLS later calls. */
-const HELD_UP_ONE_IN = 25;
+/** A change that is held up in the network arrives after up to this many later calls. */
 const LATE_CALLS = 4;
 /** One in this many new files may overwrite an existing file. */
 const OVERWRITE_ONE_IN = 3;
@@ -188,12 +185,12 @@ export class SimClient {
 
   private rest(): void {
     const { world, random } = this;
-    const pause = 1 + random.below(2 * world.thinkMs) + Math.max(0, world.quietMs - world.scheduler.nowMs);
+    const pause = 1 + random.below(2 * world.plan.thinkMs) + Math.max(0, world.quietMs - world.scheduler.nowMs);
     world.scheduler.after(pause, () => {
       if (world.isEnding) return;
       if (random.below(4) === 0) this.moveOn();
       const hot = SIM_WORKLOAD_PATHS[Math.floor(world.scheduler.nowMs / HOT_MS) % SIM_WORKLOAD_PATHS.length]!;
-      const operation = drawClientOperation(random, this.holder, hot, world.files, world.bounds);
+      const operation = drawClientOperation(random, this.holder, hot, world.files, world.plan);
       this.job = this.jobFor(operation);
       this.resume(undefined);
     });
@@ -314,6 +311,7 @@ export class SimClient {
       stateId,
     };
     const { heldUp, server, calls, random } = this;
+    const { heldUpOneIn, clientTimeoutsMs } = this.world.plan;
     if (heldUp !== undefined && heldUp.untilCall <= calls) {
       this.heldUp = undefined;
       this.world.ask(this.number, heldUp.server, heldUp.clientCall);
@@ -321,14 +319,16 @@ export class SimClient {
       heldUp === undefined &&
       retryCount === 0 &&
       isMutatingMethod(method) &&
-      random.below(HELD_UP_ONE_IN) === 0
+      random.below(heldUpOneIn) === 0
     ) {
       this.heldUp = { clientCall, server, untilCall: calls + 1 + random.below(LATE_CALLS) };
       this.retryAfter(0);
       return;
     }
     this.world.ask(this.number, server, clientCall);
-    this.timeout = this.world.scheduler.after(TIMEOUTS_MS[this.number % TIMEOUTS_MS.length]!, () => this.retryAfter(0));
+    this.timeout = this.world.scheduler.after(clientTimeoutsMs[this.number % clientTimeoutsMs.length]!, () =>
+      this.retryAfter(0),
+    );
   }
 
   private retryAfter(delayMs: number): void {

@@ -2,6 +2,7 @@ import type { Random } from '@rfs/base/env';
 import { AclScope, AclType, aclToProto } from '@rfs/protocol/attributes';
 import { ReencryptActionProto, StorageTypeProto, XAttrProto_XAttrNamespaceProto } from '@rfs/protocol/messages';
 import type { ClientMethod } from '@rfs/protocol/service';
+import { drawKind, type Mix } from '../world/swarm.js';
 import type { ClientProtocolCall } from './calls.js';
 import { drawInvalidCall } from './invalid-calls.js';
 
@@ -101,28 +102,20 @@ export function drawClientOperation(
   holder: string,
   hot: string,
   files: RecentFiles,
-  bounds: WorkloadLimits,
+  { bounds, jobs }: { readonly bounds: WorkloadLimits; readonly jobs: Mix<JobKind> },
 ): SimClientOperation {
-  const draw = random.below(100);
   const file = files.pick(random) ?? hot;
   const path = pick(random, [hot, file, pick(random, SIM_WORKLOAD_PATHS)]);
-  if (bounds.snapshots && random.below(bounds.writes ? 5 : 3) === 0) return drawOfSnapshots(random, bounds);
-  if (bounds.zones && random.below(4) === 0) return { type: 'call', call: drawOfZones(random) };
-  if (bounds.retains && random.below(4) === 0) return { type: 'call', call: drawOfRetention(random, path, files) };
-  if (bounds.caches && random.below(12) === 0) return { type: 'call', call: drawOfCaching(random, path) };
-  if (draw < 18) return { type: 'status', path, coordinated: true };
-  if (draw < 33) return { type: 'status', path, coordinated: false };
-  if (draw < 34) return { type: 'sync' };
-  if (draw < 35) return { type: 's3Key' };
-  if (draw < 36) return { type: 'token' };
-  if (draw < 42) return bounds.writes ? { type: 'read', path: file } : { type: 'status', path, coordinated: false };
-  if (draw < 50 && bounds.writes) return { type: 'append', path: file };
-  if (draw < 54 && bounds.writes) return { type: 'truncate', path: file };
-  if (draw < 57 && bounds.writes) return { type: 'join', path: pick(random, SIM_WORKLOAD_DIRECTORIES) };
-  if (draw < 60 && bounds.writes) return { type: 'publish', path: file };
-  if (draw < 72) return { type: 'write', path };
-  if (draw < 74) return { type: 'call', call: drawInvalidCall(random, path, holder, limitsBytes(bounds)) };
-  return { type: 'call', call: drawChange(random, { holder, path, file, files, bounds }) };
+  const { draw }: Job = JOBS[drawKind(random, jobs)!];
+  const drawn = draw(random, { holder, path, file, files, bounds });
+  return 'type' in drawn ? drawn : { type: 'call', call: drawn };
+}
+
+/** The kinds of jobs that are possible within these limits, with their ordinary weights. */
+export function jobWeightsFor(bounds: WorkloadLimits): [JobKind, number][] {
+  return (Object.entries(JOBS) as [JobKind, Job][])
+    .filter(([, { needs }]) => needs === undefined || bounds[needs])
+    .map(([kind, { weight }]) => [kind, weight]);
 }
 
 /** Changes a cache pool or a directive. Directives come more often than they go, so that some are there at the end. */
@@ -188,38 +181,70 @@ interface Subject {
   readonly bounds: WorkloadLimits;
 }
 
-type Draw = (random: Random, subject: Subject) => ClientProtocolCall;
+interface Job {
+  readonly weight: number;
+  readonly draw: (random: Random, subject: Subject) => SimClientOperation | ClientProtocolCall;
+  readonly needs: keyof WorkloadLimits | undefined;
+}
 
-/** The changes that take one call, and how often each is made. */
-const CHANGES: readonly (readonly [weight: number, draw: Draw])[] = [
-  [12, drawMkdirs],
-  [8, (_random, { path, holder }) => ({ method: 'complete', request: { src: path, clientName: holder } })],
-  [12, (random, { path }) => ({ method: 'rename', request: { src: path, dst: pick(random, SIM_WORKLOAD_PATHS) } })],
-  [12, drawRename2],
-  [14, drawConcat],
-  [12, (random, { path }) => ({ method: 'delete', request: { src: path, recursive: random.below(4) > 0 } })],
-  [8, (random, { path }) => ({ method: 'setPermission', request: { src: path, permission: mode(random) } })],
-  [6, drawOwner],
-  [8, drawSetReplication],
-  [10, (_random, { file, holder }) => ({ method: 'recoverLease', request: { src: file, clientName: holder } })],
-  [8, (random, { path }) => ({ method: 'setTimes', request: { src: path, mtime: 1 + random.below(1e9), atime: -1 } })],
-  [12, drawQuota],
-  [4, drawLink],
-  [6, drawPolicy],
-  [2, (_random, { path }) => ({ method: 'unsetStoragePolicy', request: { src: path } })],
-  [8, drawAcl],
-  [2, (_random, { path }) => ({ method: 'removeAcl', request: { src: path } })],
-  [6, drawXAttr],
-];
-const ALL_CHANGES = CHANGES.reduce((sum, [weight]) => sum + weight, 0);
+function job(weight: number, draw: Job['draw'], needs?: Job['needs']): Job {
+  return { weight, draw, needs };
+}
 
-function drawChange(random: Random, subject: Subject): ClientProtocolCall {
-  let left = random.below(ALL_CHANGES);
-  const [, draw] = CHANGES.find(([weight]) => {
-    left -= weight;
-    return left < 0;
-  })!;
-  return draw(random, subject);
+/** All that a client may do, with the ordinary weight of each. */
+const JOBS = {
+  snapshots: job(150, (random, { bounds }) => drawOfSnapshots(random, bounds), 'snapshots'),
+  zones: job(150, drawOfZones, 'zones'),
+  retention: job(150, (random, { path, files }) => drawOfRetention(random, path, files), 'retains'),
+  caching: job(50, (random, { path }) => drawOfCaching(random, path), 'caches'),
+  'coordinated status': job(100, (_random, { path }) => ({ type: 'status', path, coordinated: true })),
+  'linearizable status': job(90, (_random, { path }) => ({ type: 'status', path, coordinated: false })),
+  msync: job(6, () => ({ type: 'sync' })),
+  'S3 key': job(6, () => ({ type: 's3Key' })),
+  token: job(6, () => ({ type: 'token' })),
+  write: job(70, (_random, { path }) => ({ type: 'write', path })),
+  read: job(35, (_random, { file }) => ({ type: 'read', path: file }), 'writes'),
+  append: job(45, (_random, { file }) => ({ type: 'append', path: file }), 'writes'),
+  truncate: job(25, (_random, { file }) => ({ type: 'truncate', path: file }), 'writes'),
+  join: job(18, (random) => ({ type: 'join', path: pick(random, SIM_WORKLOAD_DIRECTORIES) }), 'writes'),
+  publish: job(18, (_random, { file }) => ({ type: 'publish', path: file }), 'writes'),
+  invalid: job(12, (random, { path, holder, bounds }) => drawInvalidCall(random, path, holder, limitsBytes(bounds))),
+  mkdirs: job(12, drawMkdirs),
+  complete: job(8, (_random, { path, holder }) => ({ method: 'complete', request: { src: path, clientName: holder } })),
+  rename: job(12, drawRename),
+  rename2: job(12, drawRename2),
+  concat: job(14, drawConcat),
+  delete: job(12, (random, { path }) => ({ method: 'delete', request: { src: path, recursive: random.below(4) > 0 } })),
+  setPermission: job(8, drawPermission),
+  setOwner: job(6, drawOwner),
+  setReplication: job(8, drawSetReplication),
+  recoverLease: job(10, drawRecoverLease),
+  setTimes: job(8, drawTimes),
+  setQuota: job(12, drawQuota),
+  createSymlink: job(4, drawLink),
+  setStoragePolicy: job(6, drawPolicy),
+  unsetStoragePolicy: job(2, (_random, { path }) => ({ method: 'unsetStoragePolicy', request: { src: path } })),
+  modifyAclEntries: job(8, drawAcl),
+  removeAcl: job(2, (_random, { path }) => ({ method: 'removeAcl', request: { src: path } })),
+  xattrs: job(6, drawXAttr),
+};
+
+export type JobKind = keyof typeof JOBS;
+
+function drawPermission(random: Random, { path }: Subject): ClientProtocolCall {
+  return { method: 'setPermission', request: { src: path, permission: mode(random) } };
+}
+
+function drawRecoverLease(_random: Random, { file, holder }: Subject): ClientProtocolCall {
+  return { method: 'recoverLease', request: { src: file, clientName: holder } };
+}
+
+function drawTimes(random: Random, { path }: Subject): ClientProtocolCall {
+  return { method: 'setTimes', request: { src: path, mtime: 1 + random.below(1e9), atime: -1 } };
+}
+
+function drawRename(random: Random, { path }: Subject): ClientProtocolCall {
+  return { method: 'rename', request: { src: path, dst: pick(random, SIM_WORKLOAD_PATHS) } };
 }
 
 function drawRename2(random: Random, { path }: Subject): ClientProtocolCall {

@@ -39,7 +39,7 @@ export class DataPathWorld {
       zones: false,
       retains: false,
       minBlockBytes: 1,
-      leases: LEASES,
+      settings: { services: { leases: LEASES } },
       blockTokens: plan.hasBlockTokens,
     };
     const cluster = new SimCluster({ seed, events: 0, datanodes: 0, clients: 0, ...members, ...features }, {});

@@ -2,12 +2,14 @@ import type { Random } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { RaftMessage } from '@rfs/namenode/consensus/raft';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
-import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
+import { blockManagerConfigOf } from '../settings.js';
 import { scanReplicas } from '../storage/damage.js';
 import type { SimCluster } from '../world/cluster.js';
 import { NO_LINK_FAULTS } from '../world/network.js';
 import type { SimRemoteStore } from '../world/remote-store.js';
+import { drawKind } from '../world/swarm.js';
 import type { SimDatanode, SimMember } from '../world/types.js';
+import type { FaultKind } from './kinds.js';
 import {
   corruptLastJournalFrame,
   flipBitInStoreRows,
@@ -27,138 +29,98 @@ const RACK_OUTAGE_MS = 40_000;
 const SAFE_MS = 8000;
 /** The longest time for which clients do nothing. */
 const IDLE_MS = 240_000;
-/** The faults on which a run focuses happen this many times as often. */
-const FOCUS = 40;
 const DAMAGED_ONE_IN = 4;
-
-interface Fault {
-  readonly name: string;
-  readonly weight: number;
-  readonly strike: () => void;
-}
 
 /** Causes faults in the cluster, within the limits that docs/explanation/simulator.md describes. */
 export class Nemesis {
-  readonly struck: Record<string, number> = {};
   private readonly world: SimCluster;
   private readonly random: Random;
   private readonly everyMs: number;
-  private readonly faults: readonly Fault[];
-  private readonly weights: number;
+  private readonly strikes: Readonly<Record<FaultKind, () => void>>;
 
-  /** `focus` and `without` are names of faults. */
-  constructor(world: SimCluster, everyMs: number, focus: readonly string[], without: readonly string[] = []) {
+  /** `everyMs` is the average time between two faults. */
+  constructor(world: SimCluster, everyMs: number) {
     this.world = world;
     this.random = world.random.fork('nemesis');
     this.everyMs = everyMs;
     const { random } = this;
-    const faults: readonly Fault[] = [
-      { name: 'crash', weight: 12, strike: () => this.crash(this.pick()) },
-      { name: 'restart', weight: 10, strike: () => this.restart(this.pick()) },
-      { name: 'crash leader', weight: 6, strike: () => this.crash(world.leader() ?? this.pick()) },
-      { name: 'power failure of all', weight: 3, strike: () => this.crashAll() },
-      { name: 'crash at a disk operation', weight: 8, strike: () => this.cutPower(this.pick()) },
-      { name: 'pause', weight: 8, strike: () => this.pause(this.pick()) },
-      { name: 'pause leader', weight: 6, strike: () => this.pause(world.leader() ?? this.pick()) },
-      { name: 'isolate', weight: 6, strike: () => this.isolate(this.pick()) },
-      { name: 'isolate leader', weight: 8, strike: () => this.isolate(world.leader() ?? this.pick()) },
-      { name: 'one-way cut', weight: 8, strike: () => this.cutOneWay() },
-      { name: 'split', weight: 5, strike: () => this.split() },
-      { name: 'flapping link', weight: 5, strike: () => this.flap(this.pick(), this.pick()) },
-      { name: 'leader taken for dead', weight: 8, strike: () => world.missed(world.leader() ?? this.pick()) },
-      { name: 'bad weather', weight: 10, strike: () => this.degradeNetwork() },
-      { name: 'disk stall', weight: 6, strike: () => this.stall(this.pick()) },
-      { name: 'disk hangs', weight: 2, strike: () => this.hang(this.pick()) },
-      { name: 'disk full', weight: 5, strike: () => this.fill(this.pick()) },
-      { name: 'sync fails', weight: 3, strike: () => this.failSync(this.pick()) },
-      { name: 'safe mode', weight: 2, strike: () => world.operator.secure(random.below(SAFE_MS)) },
-      { name: 'other settings', weight: 4, strike: () => world.operator.configure() },
-      { name: 'nobody asks', weight: 1, strike: () => world.idle(random.below(IDLE_MS)) },
-      { name: 'nobody asks for a moment', weight: 4, strike: () => world.idle(random.below(SAFE_MS)) },
-      { name: 'clock jump', weight: 4, strike: () => this.pick().jumpWallClock(random.below(20_001) - 10_000) },
-      { name: 'transfer', weight: 8, strike: () => this.transfer() },
-      { name: 'demote a voter', weight: 4, strike: () => world.operator.demote(this.pick()) },
-      { name: 'deal the votes', weight: 4, strike: () => world.operator.deal() },
-      { name: 'remove a member', weight: 2, strike: () => this.removeMember(this.pick()) },
-      { name: 'lose a disk', weight: 3, strike: () => this.loseDisk(this.pick()) },
-      { name: 'crash a datanode', weight: 12, strike: () => this.crashDatanode(this.pickDatanode()) },
-      { name: 'restart a datanode', weight: 8, strike: () => this.announceRestart(this.pickDatanode()) },
-      { name: 'power failure of a datanode', weight: 4, strike: () => this.cutDatanodePower(this.pickDatanode()) },
-      { name: 'pause a datanode', weight: 6, strike: () => this.pauseDatanode(this.pickDatanode()) },
-      { name: 'cut off a datanode', weight: 8, strike: () => this.cutDatanode(this.pickDatanode()) },
-      { name: "lose a datanode's disk", weight: 6, strike: () => this.loseReplicas(this.pickDatanode()) },
-      { name: 'lose a rack', weight: 3, strike: () => this.loseRack(this.pickRack()) },
-      { name: 'cut off a rack', weight: 2, strike: () => this.cutRack(this.pickRack()) },
-      { name: 'empty a datanode', weight: 4, strike: () => this.emptyDatanode(this.pickDatanode()) },
-      { name: 'blame a good replica', weight: 8, strike: () => this.blame(this.pickDatanode()) },
-      { name: 'damage replicas', weight: 6, strike: () => this.damage(this.pickDatanode()) },
-      { name: 'flip a bit', weight: 3, strike: () => this.flip(this.pick()) },
-      { name: 'unreadable sector', weight: 4, strike: () => this.harm(makeJournalUnreadable) },
-      { name: 'damage the last write', weight: 4, strike: () => this.harm(corruptLastJournalFrame) },
-      { name: 'truncate the journal', weight: 3, strike: () => this.harm(truncateJournal) },
-      { name: 'roll back the journal', weight: 3, strike: () => this.harm(rollBackJournal) },
-      ...(world.remote === undefined ? this.rowFaults() : this.storeFaults(world.remote)),
-    ];
-    this.faults = faults
-      .filter(({ name }) => !without.includes(name))
-      .map((fault) => ({
-        ...fault,
-        weight: fault.weight * (focus.includes(fault.name) ? FOCUS : 1),
-      }));
-    this.weights = this.faults.reduce((sum, { weight }) => sum + weight, 0);
-    world.onMessage = (member, message) => this.observeMessage(member, message);
-    this.next();
+    this.strikes = {
+      'crash after a promise': () => {},
+      crash: () => this.crash(this.pick()),
+      restart: () => this.restart(this.pick()),
+      'crash leader': () => this.crash(world.leader() ?? this.pick()),
+      'power failure of all': () => this.crashAll(),
+      'crash at a disk operation': () => this.cutPower(this.pick()),
+      pause: () => this.pause(this.pick()),
+      'pause leader': () => this.pause(world.leader() ?? this.pick()),
+      isolate: () => this.isolate(this.pick()),
+      'isolate leader': () => this.isolate(world.leader() ?? this.pick()),
+      'one-way cut': () => this.cutOneWay(),
+      split: () => this.split(),
+      'flapping link': () => this.flap(this.pick(), this.pick()),
+      'leader taken for dead': () => world.missed(world.leader() ?? this.pick()),
+      'bad weather': () => this.degradeNetwork(),
+      'disk stall': () => this.stall(this.pick()),
+      'disk hangs': () => this.hang(this.pick()),
+      'disk full': () => this.fill(this.pick()),
+      'sync fails': () => this.failSync(this.pick()),
+      'safe mode': () => world.operator.secure(random.below(SAFE_MS)),
+      'other settings': () => world.operator.configure(),
+      'nobody asks': () => world.idle(random.below(IDLE_MS)),
+      'nobody asks for a moment': () => world.idle(random.below(SAFE_MS)),
+      'clock jump': () => this.pick().jumpWallClock(random.below(20_001) - 10_000),
+      transfer: () => this.transfer(),
+      'demote a voter': () => world.operator.demote(this.pick()),
+      'deal the votes': () => world.operator.deal(),
+      'remove a member': () => this.removeMember(this.pick()),
+      'lose a disk': () => this.loseDisk(this.pick()),
+      'crash a datanode': () => this.crashDatanode(this.pickDatanode()),
+      'restart a datanode': () => this.announceRestart(this.pickDatanode()),
+      'power failure of a datanode': () => this.cutDatanodePower(this.pickDatanode()),
+      'pause a datanode': () => this.pauseDatanode(this.pickDatanode()),
+      'cut off a datanode': () => this.cutDatanode(this.pickDatanode()),
+      "lose a datanode's disk": () => this.loseReplicas(this.pickDatanode()),
+      'lose a rack': () => this.loseRack(this.pickRack()),
+      'cut off a rack': () => this.cutRack(this.pickRack()),
+      'empty a datanode': () => this.emptyDatanode(this.pickDatanode()),
+      'blame a good replica': () => this.blame(this.pickDatanode()),
+      'damage replicas': () => this.damage(this.pickDatanode()),
+      'flip a bit': () => this.flip(this.pick()),
+      'unreadable sector': () => this.harm(makeJournalUnreadable),
+      'damage the last write': () => this.harm(corruptLastJournalFrame),
+      'truncate the journal': () => this.harm(truncateJournal),
+      'roll back the journal': () => this.harm(rollBackJournal),
+      'flip a stored bit': () => this.harm(flipBitInStoreRows),
+      'revive a row': () => this.harm(resurrectDeletedRow),
+      diverge: () => this.harm(injectStateDivergence),
+      'store away': () => this.disturbStore((store) => cutOff(store, world.members)),
+      'cut off from the store': () => this.disturbStore((store) => cutOff(store, [this.pick()])),
+      'slow store': () => this.disturbStore((store) => Object.assign(store, { delayMs: 20 + random.below(1500) })),
+      'uncertain commits': () =>
+        this.disturbStore((store) => Object.assign(store, { uncertainOneIn: 1 + random.below(3) })),
+    };
+    if (world.plan.faults.has('crash after a promise'))
+      world.onMessage = (member, message) => this.observeMessage(member, message);
+    if (everyMs > 0) this.next();
   }
 
-  private rowFaults(): Fault[] {
-    return [
-      { name: 'flip a stored bit', weight: 6, strike: () => this.harm(flipBitInStoreRows) },
-      { name: 'revive a row', weight: 2, strike: () => this.harm(resurrectDeletedRow) },
-      { name: 'diverge', weight: 3, strike: () => this.harm(injectStateDivergence) },
-    ];
-  }
-
-  /** Damages one member, if all others are intact and there is another namenode. */
+  /** Damages one member, if all others are intact. */
   private harm(fault: (member: SimMember, random: Random) => void): void {
-    const namenodes = this.world.members.filter(({ isJournalNode }) => !isJournalNode);
-    if (this.mayHarm() && namenodes.length > 1) fault(this.pick(), this.random);
+    if (this.mayHarm()) fault(this.pick(), this.random);
   }
 
-  private storeFaults(store: SimRemoteStore): Fault[] {
-    const { random, world } = this;
-    const forAWhile = (begin: () => void) => (): void => {
-      begin();
-      world.scheduler.after(200 + random.below(this.outageMs() / 2), () => store.heal());
-    };
-    const cutOff = (members: readonly SimMember[]): void => {
-      for (const { endpoint } of members) store.cutOff.add(endpoint);
-    };
-    const slowDown = (): void => {
-      store.delayMs = 20 + random.below(1500);
-    };
-    const loseAnswers = (): void => {
-      store.uncertainOneIn = 1 + random.below(3);
-    };
-    return [
-      { name: 'store away', weight: 8, strike: forAWhile(() => cutOff(world.members)) },
-      { name: 'cut off from the store', weight: 8, strike: forAWhile(() => cutOff([this.pick()])) },
-      { name: 'slow store', weight: 8, strike: forAWhile(slowDown) },
-      { name: 'uncertain commits', weight: 10, strike: forAWhile(loseAnswers) },
-    ];
+  private disturbStore(begin: (store: SimRemoteStore) => void): void {
+    const store = this.world.remote!;
+    begin(store);
+    this.world.scheduler.after(200 + this.random.below(this.outageMs() / 2), () => store.heal());
   }
 
   private next(): void {
     const { random, world } = this;
     world.scheduler.after(1 + random.below(2 * this.everyMs), () => {
-      if (world.isEnding) return;
-      let draw = random.below(this.weights);
-      const fault = this.faults.find(({ weight }) => {
-        draw -= weight;
-        return draw < 0;
-      })!;
-      this.struck[fault.name] = (this.struck[fault.name] ?? 0) + 1;
-      world.scheduler.note(fault.weight, fault.name.length);
-      fault.strike();
+      const kind = drawKind(random, world.plan.faults);
+      if (world.isEnding || kind === undefined) return;
+      this.strikes[kind]();
       this.next();
     });
   }
@@ -166,7 +128,8 @@ export class Nemesis {
   /** A crash right after a promise (a vote or an acknowledgement) is the most likely to show an error. */
   private observeMessage(member: SimMember, message: RaftMessage): void {
     const promises = message.type === 'requestVoteReply' ? 8 : message.type === 'appendEntriesReply' ? 600 : 0;
-    if (promises === 0 || this.random.below(promises) > 0) return;
+    const { isHeavy } = this.world.plan.faults.get('crash after a promise')!;
+    if (promises === 0 || this.random.below(isHeavy ? promises / 4 : promises) > 0) return;
     this.world.scheduler.after(this.random.below(4), () => this.crash(member, 300));
   }
 
@@ -188,7 +151,8 @@ export class Nemesis {
   private announceRestart(node: SimDatanode | undefined): void {
     if (node?.isOn !== true) return;
     node.isShuttingDown = true;
-    this.world.scheduler.after(this.random.below(2 * SIM_DATANODE_HEARTBEAT_MS), () => this.restartDatanode(node));
+    const { heartbeatIntervalMs } = blockManagerConfigOf(this.world.plan.settings);
+    this.world.scheduler.after(this.random.below(2 * heartbeatIntervalMs), () => this.restartDatanode(node));
   }
 
   /** A clean stop, during which the files of some finalized replicas may disappear. */
@@ -241,8 +205,8 @@ export class Nemesis {
   }
 
   private mayLose(node: SimDatanode): boolean {
-    const { losesDisks, isEnding, blockChecker } = this.world;
-    return losesDisks && !isEnding && blockChecker.mayLose(node);
+    const { plan, isEnding, blockChecker } = this.world;
+    return plan.losesDisks && !isEnding && blockChecker.mayLose(node);
   }
 
   /** The datanodes of a random rack. */
@@ -305,7 +269,7 @@ export class Nemesis {
   }
 
   private outageMs(): number {
-    return this.random.below(2) === 0 ? 2000 : 30_000;
+    return this.random.below(2) === 0 ? 2000 : this.world.plan.outageMs;
   }
 
   private crash(member: SimMember, withinMs = 6000): void {
@@ -425,7 +389,7 @@ export class Nemesis {
 
   /** The removed member comes back with an empty disk. */
   private removeMember(member: SimMember): void {
-    if (this.world.losesDisks && !this.world.isEnding) this.world.operator.remove(member);
+    if (!this.world.isEnding) this.world.operator.remove(member);
   }
 
   /** Flips a bit in an old part of the journal. */
@@ -445,6 +409,10 @@ export class Nemesis {
   }
 
   private mayHarm(): boolean {
-    return this.world.losesDisks && !this.world.isEnding && this.world.operator.isWhole;
+    return !this.world.isEnding && this.world.operator.isWhole;
   }
+}
+
+function cutOff(store: SimRemoteStore, members: readonly SimMember[]): void {
+  for (const { endpoint } of members) store.cutOff.add(endpoint);
 }

@@ -148,7 +148,7 @@ export class SimOperator {
     this.world.scheduler.after(CHECK_MS, () => {
       const { history, isEnding, scheduler } = this.world;
       if (history.isSafe && (isEnding || scheduler.nowMs > this.safeUntilMs)) this.setSafeMode(false);
-      if (this.world.hasPolicies && !isEnding && this.world.random.below(5) === 0) this.changePolicies();
+      if (this.world.plan.policies && !isEnding && this.world.random.below(5) === 0) this.changePolicies();
       for (const member of this.world.members) if (this.isOut(member)) this.lost(member);
       for (const member of this.world.members) this.settleIntegrity(member);
       this.inspect();

@@ -4,7 +4,7 @@ import { seededRandom } from '@rfs/base/system';
 import { type FederationRpcMethod, MoveState } from '@rfs/namenode/federation';
 import { pick } from '../clients/workload.js';
 import { Nemesis } from '../faults/nemesis.js';
-import type { SimOptions } from '../options.js';
+import type { SimPlan } from '../plan.js';
 import { SimDecommissionList } from '../storage/decommission-list.js';
 import { SimCluster } from '../world/cluster.js';
 import { assertInvariant } from '../world/invariant.js';
@@ -21,11 +21,8 @@ import type { ShadowNamespaceReplica } from './shadow-replica.js';
 import { checkNoOrphanRows, checkTreesAgainstModel } from './tree-checker.js';
 import { FederatedTreeScanner } from './tree-scanner.js';
 
-const VOTERS = 3;
 /** The trees and the replicas are checked after so many events. */
 const CHECK_EVERY = 500;
-/** Faults that need one leader, or one configuration, for the whole model. */
-const WITHOUT_FAULTS = ['safe mode', 'other settings', 'damage replicas', 'nobody asks', 'disk hangs'];
 /** After these messages, one in so many is followed by a fault of its sender or its receiver. */
 const STEPS: readonly FederationRpcMethod[] = ['prepare', 'installTable', 'exportPage', 'importPage', 'abortImport'];
 const FAULT_ONE_IN = 60;
@@ -42,26 +39,20 @@ export class SimFederation {
   private readonly random: Random;
   private readonly everyMember: SimMember[] = [];
   private readonly leaving = new SimDecommissionList(() => this.root);
-  private readonly faultMs: number;
 
-  /** `faultMs` is the average time between two faults; 0 for none. */
-  constructor(options: SimOptions, faultMs: number, bugHooks: BugHooks) {
-    const count = options.nameservices!;
-    this.random = seededRandom(options.seed);
+  constructor(plan: SimPlan, bugHooks: BugHooks) {
+    const count = plan.nameservices!;
+    this.random = seededRandom(plan.seed);
     this.network = new SimNetwork(this.scheduler, this.random.fork('network'));
-    this.ledger = new FederationChangeLedger(count, drawOrigin(options));
-    this.faultMs = faultMs;
+    this.ledger = new FederationChangeLedger(count, drawOrigin(plan));
     // The root group comes last, because its datanodes call the members of all groups.
-    for (const shadow of this.ledger.shadows.slice().reverse())
-      this.groups.unshift(this.start(shadow, options, bugHooks));
+    for (const shadow of this.ledger.shadows.slice().reverse()) this.groups.unshift(this.start(shadow, plan, bugHooks));
     this.root = this.groups[0]!;
-    const clients = options.clients ?? 4 + this.random.below(8);
-    for (let number = 1; number <= clients; number++)
+    for (let number = 1; number <= plan.clients; number++)
       this.clients.push(new SimFederatedClient(this.root, this.ledger, number));
     new SimFederationOperator(this.groups, this.random.fork('operator'));
     this.inspector = new FederatedTreeScanner(this.root, this.ledger, this.random.fork('inspector'));
-    if (faultMs === 0) return;
-    for (const group of this.groups) new Nemesis(group, 2 * faultMs * count, options.focus ?? [], WITHOUT_FAULTS);
+    for (const group of this.groups) new Nemesis(group, 2 * plan.faultMs * count);
   }
 
   /** Runs the simulation until `events` events have happened. */
@@ -93,22 +84,15 @@ export class SimFederation {
     );
   }
 
-  private start(shadow: ShadowNamespaceReplica, options: SimOptions, bugHooks: BugHooks): SimCluster {
+  private start(shadow: ShadowNamespaceReplica, plan: SimPlan, bugHooks: BugHooks): SimCluster {
     const { scheduler, network, everyMember, clients, ledger } = this;
     const isRoot = shadow === ledger.root;
-    const retains = !options.policies && (options.retains ?? seededRandom(`${options.seed} retention`).below(3) === 0);
-    const own = {
-      seed: `${options.seed} ${shadow.name}`,
-      voters: VOTERS,
-      clients: 0,
-      zones: false,
-      caches: false,
-      retains,
-    };
-    return new SimCluster({ ...options, ...own, ...(!isRoot && { datanodes: 0, policies: false }) }, bugHooks, {
+    const own = { ...plan, seed: `${plan.seed} ${shadow.name}`, clients: 0 };
+    return new SimCluster(own, bugHooks, {
+      plan: isRoot ? own : { ...own, datanodes: 0, policies: false },
       joinsAs: isRoot ? undefined : shadow.name,
-      firstEndpoint: shadow.number * VOTERS,
-      racks: drawRacks(options),
+      firstEndpoint: shadow.number * plan.voters,
+      racks: drawRacks(plan),
       scheduler,
       network,
       history: ledger.historyOf(shadow),
@@ -123,7 +107,8 @@ export class SimFederation {
   /** Faults in the middle of procedures: a process ends, or two groups lose each other. */
   private observeMessage(method: FederationRpcMethod, from: SimMember, to: SimMember): void {
     const { random, scheduler, network } = this;
-    if (this.faultMs === 0 || this.root.isEnding || !STEPS.includes(method) || random.below(FAULT_ONE_IN) > 0) return;
+    if (this.root.plan.faultMs === 0 || this.root.isEnding || !STEPS.includes(method) || random.below(FAULT_ONE_IN) > 0)
+      return;
     const victim = pick(random, [from, to, to, undefined]);
     scheduler.after(random.below(20), () => {
       const outageMs = 20 + random.below(4000);

@@ -28,7 +28,7 @@ import { readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
 import { throwDefect } from '@rfs/namenode/namespace/harness.fixture';
 import { type AssembledMember, assembleMember } from '@rfs/namenode/node';
 import { VerifiedStore } from '@rfs/namenode/store';
-import { SIM_BLOCK_MANAGER_CONFIG, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
+import { blockManagerConfigOf, SIM_JOURNAL_LIMITS, SIM_RAFT_SETTINGS } from '../settings.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
 import { oldStoreImage } from '../world/origin.js';
 import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/process.js';
@@ -238,6 +238,7 @@ export class SimMemberMachine implements SimMember {
       clock: process,
       random: this.random.fork('behind'),
       ...SIM_JOURNAL_LIMITS,
+      ...this.world.plan.settings.journal,
     };
     recoverInstalledSnapshot(installed.mark, options, (canContinue) => {
       if (canContinue instanceof Error) {
@@ -257,9 +258,9 @@ export class SimMemberMachine implements SimMember {
     const directory = `${SIM_NAME_DIRECTORY}/${currentStateDirectory(installed)}`;
     if (directory !== this.imageDirectory)
       this.use(directory, installed === undefined ? new HashedMemoryStore() : openSavedStoreCopy(disk, directory));
-    const placementPolicy = world.ring ? 'ring' : 'default';
+    const placementPolicy = world.plan.ring ? 'ring' : 'default';
     const blocks = new BlockManager(
-      { ...SIM_BLOCK_MANAGER_CONFIG, placementPolicy },
+      { ...blockManagerConfigOf(world.plan.settings), placementPolicy },
       this.random.fork('blocks'),
       undefined,
     );
@@ -301,6 +302,7 @@ export class SimMemberMachine implements SimMember {
       state: namenode && { ...namenode, machine, blocks, persist: () => state.compact(replicator) },
       peers: {
         ...SIM_RAFT_SETTINGS,
+        ...world.plan.settings.raft,
         send: (messages) => this.send(messages),
         broadcast: (report) => this.broadcast(report),
       },
@@ -318,7 +320,7 @@ export class SimMemberMachine implements SimMember {
         identity: () => {
           throw new InvariantViolation('identity', `${this.id} founds a second cluster`);
         },
-        limits: { ...SIM_JOURNAL_LIMITS, applyCount: this.endpoint % 2 === 0 ? 8 : 1 },
+        limits: { ...SIM_JOURNAL_LIMITS, ...world.plan.settings.journal, applyCount: this.endpoint % 2 === 0 ? 8 : 1 },
       },
       versions: world.upgrade.versionsOf(machine),
       isLowOnSpace: () => false,

@@ -1,15 +1,19 @@
 import { CommandKind, type CommandMessage } from '@rfs/namenode/namespace';
 import { REFUSED_OUTCOME } from './model-blocks.js';
 
+/** See docs/reference/limits.md. */
+const MAX_S3_KEYS_PER_USER = 100;
+
 /** The delegation tokens and S3 keys that are valid. None expires within a run. */
 export class ModelTokens {
   private readonly byNumber = new Map<number, CommandMessage<typeof CommandKind.ISSUE_TOKEN>>();
-  private readonly accessKeyIds = new Set<string>();
+  /** By access key id. */
+  private readonly s3KeyOwners = new Map<string, string>();
   lastNumber = 0;
 
   /** This works in safe mode too. */
   revokeS3Key(accessKeyId: string): string {
-    return this.accessKeyIds.delete(accessKeyId) ? 'true' : REFUSED_OUTCOME;
+    return this.s3KeyOwners.delete(accessKeyId) ? 'true' : REFUSED_OUTCOME;
   }
 
   /** Carries out an entry if it is about tokens, and returns the outcome. */
@@ -21,7 +25,10 @@ export class ModelTokens {
       return 'true';
     }
     if (kind === CommandKind.CREATE_S3_KEY) {
-      this.accessKeyIds.add((message as CommandMessage<typeof kind>).accessKeyId);
+      const { accessKeyId, user: owner } = message as CommandMessage<typeof kind>;
+      if ([...this.s3KeyOwners.values()].filter((each) => each === owner).length >= MAX_S3_KEYS_PER_USER)
+        return REFUSED_OUTCOME;
+      this.s3KeyOwners.set(accessKeyId, owner);
       return 'true';
     }
     if (kind !== CommandKind.RENEW_TOKEN && kind !== CommandKind.CANCEL_TOKEN) return undefined;

@@ -28,7 +28,7 @@ import {
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
 import { RpcClientIdentity } from '@rfs/protocol/rpc';
-import { SIM_DATANODE_HEARTBEAT_MS } from '../settings.js';
+import { blockManagerConfigOf } from '../settings.js';
 import type { SimProcess } from '../world/process.js';
 import type { SimDatanode, SimMember, SimNamenodeServices, SimWorld } from '../world/types.js';
 import { scanReplicas } from './damage.js';
@@ -226,6 +226,7 @@ export class SimDatanodeToNamenodeLink {
 
   private heartbeat(nowMs: number): void {
     this.isBeating = true;
+    const { heartbeatIntervalMs } = blockManagerConfigOf(this.world.plan.settings);
     const request = this.datanode.heartbeatRequest(
       this,
       this.registration!,
@@ -239,7 +240,7 @@ export class SimDatanodeToNamenodeLink {
         back(isFailure(response) ? response : { response, term: server.term });
       },
       ({ response, term }) => {
-        this.heartbeatDueMs = nowMs + (response.rfsNextHeartbeatMs ?? SIM_DATANODE_HEARTBEAT_MS);
+        this.heartbeatDueMs = nowMs + (response.rfsNextHeartbeatMs ?? heartbeatIntervalMs);
         this.leaseId = response.fullBlockReportLeaseId ?? 0n;
         this.datanode.heard(this, { status: response.haStatus, term });
         if (response.rfsWantsReport === true) this.reportToLeader();
@@ -254,7 +255,7 @@ export class SimDatanodeToNamenodeLink {
           response.rfsScope,
           response.haStatus.state === HaState.ACTIVE,
           this.process.monotonicMs(),
-          SIM_DATANODE_HEARTBEAT_MS,
+          heartbeatIntervalMs,
         );
         this.scope.check(response.rfsChecks);
       },

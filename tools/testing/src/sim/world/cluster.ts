@@ -22,6 +22,7 @@ import { hashOfRows } from '../members/hashed-store.js';
 import { replicatorInternalsOf } from '../members/internals.js';
 import { SimMemberMachine } from '../members/member.js';
 import type { SimOptions } from '../options.js';
+import { drawSimPlan, type SimPlan } from '../plan.js';
 import { SimDatanodeMachine, SimDecommissionList } from '../storage/index.js';
 import { assertInvariant } from './invariant.js';
 import { SimKms } from './kms.js';
@@ -78,16 +79,10 @@ export class SimCluster implements SimWorld {
   readonly upgrade: SimRollingUpgrade;
   readonly leaving: DecommissionListView;
   readonly bugHooks: BugHooks;
-  readonly thinkMs: number;
-  readonly overrides: SimWorld['overrides'];
-  readonly ring: boolean;
-  readonly losesDisks: boolean;
+  readonly plan: SimPlan;
   readonly files = new RecentFiles();
-  readonly capturesOpenFiles: boolean;
-  readonly forbidsKeptXAttrs: boolean;
   readonly kms: SimKms | undefined;
   readonly remote: SimRemoteStore | undefined;
-  readonly hasPolicies: boolean;
   readonly bounds: WorkloadLimits;
   isEnding = false;
   hasSpoiledStore = false;
@@ -99,6 +94,9 @@ export class SimCluster implements SimWorld {
   onStart: SimWorld['onStart'] = () => {};
 
   constructor(options: SimOptions, bugHooks: BugHooks, place?: SimFederationContext) {
+    this.plan = place?.plan ?? drawSimPlan(options);
+    const { voters, journalNodes, beginsAlone, datanodes, clients, bounds } = this.plan;
+    this.bounds = bounds;
     this.place = place;
     this.scheduler = place?.scheduler ?? new SimScheduler();
     this.history = place?.history ?? new AppliedLogHistory(drawOrigin(options));
@@ -108,40 +106,20 @@ export class SimCluster implements SimWorld {
     this.random = seededRandom(options.seed);
     this.racks = place?.racks ?? drawRacks(options);
     this.bugHooks = bugHooks;
-    this.thinkMs = options.thinkMs ?? 100;
-    this.overrides = options;
-    this.ring = options.ring === true;
     this.network = place?.network ?? new SimNetwork(this.scheduler, this.random.fork('network'));
     this.remote = options.remote
       ? new SimRemoteStore(this.scheduler, this.history, this.random.fork('store'))
       : undefined;
-    const shape = this.random.fork('shape');
-    const count = options.voters ?? (shape.below(3) === 0 ? 5 : 3);
-    this.losesDisks = options.losesDisks ?? shape.below(2) === 0;
-    const journalNodes = options.journalNodes ?? (count === 3 ? shape.below(2) : shape.below(3));
-    for (let number = 0; number < count; number++) {
-      const member = new SimMemberMachine(this, (place?.firstEndpoint ?? 0) + number, number >= count - journalNodes);
+    for (let number = 0; number < voters; number++) {
+      const member = new SimMemberMachine(this, (place?.firstEndpoint ?? 0) + number, number >= voters - journalNodes);
       this.members.push(member);
       this.everyMember[member.endpoint] = member;
     }
     this.upgrade = new SimRollingUpgrade(this, options.upgrades === true);
-    const groups = options.groups === true;
-    const datanodes = options.datanodes ?? (groups ? 5 : 3) + shape.below(4);
-    // If disks may be lost, every block needs two replicas in addition to the one that is lost.
-    const replication: WorkloadLimits['replication'] = this.losesDisks ? [3, 4] : [1, 3];
-    const snapshots = options.snapshots ?? (datanodes === 0 || this.random.fork('snapshots').below(2) === 0);
-    const unsatisfiable = options.unsatisfiable ?? this.random.fork('unsatisfiable').below(4) === 0;
-    this.capturesOpenFiles = this.random.fork('open files').below(4) === 0;
-    this.forbidsKeptXAttrs = this.random.fork('kept xattrs').below(4) === 0;
-    const zones = options.zones ?? this.random.fork('zones').below(3) === 0;
-    this.kms = zones ? new SimKms(this.random.fork('kms')) : undefined;
-    this.hasPolicies = options.policies === true;
-    const retains = !this.hasPolicies && (options.retains ?? this.random.fork('retention').below(3) === 0);
-    const caches = options.caches ?? (!groups && this.random.fork('caches').below(3) === 0);
-    this.bounds = { writes: datanodes > 0, snapshots, zones, caches, retains, groups, replication, unsatisfiable };
+    this.kms = bounds.zones ? new SimKms(this.random.fork('kms')) : undefined;
     this.blockChecker = new BlockChecker(this, this.groupChecker);
     const all = this.members.map(({ member }) => member);
-    const initialMembers = (options.beginsAlone ?? shape.below(5) === 0) ? all.slice(0, 1) : all;
+    const initialMembers = beginsAlone ? all.slice(0, 1) : all;
     this.operator = new SimOperator(this, initialMembers);
     for (const member of this.members) {
       if (initialMembers.some(({ id }) => id === member.id)) {
@@ -149,7 +127,7 @@ export class SimCluster implements SimWorld {
         member.start();
       } else {
         member.replace();
-        this.restartAfter(member, shape.below(JOIN_MS));
+        this.restartAfter(member, this.random.below(JOIN_MS));
       }
     }
     for (let number = 0; number < datanodes; number++) {
@@ -157,7 +135,6 @@ export class SimCluster implements SimWorld {
       this.datanodes.push(node);
       node.start();
     }
-    const clients = options.clients ?? 3 + shape.below(4);
     for (let number = 1; number <= clients; number++) {
       this.clients.push(new SimClient(this, number, FIRST_CLIENT_ENDPOINT + number));
     }

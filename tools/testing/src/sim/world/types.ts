@@ -43,7 +43,7 @@ import type { RecentFiles, WorkloadLimits } from '../clients/workload.js';
 import type { SimDiskLatency } from '../members/disk-latency.js';
 import type { HashedMemoryStore } from '../members/hashed-store.js';
 import type { ModelBlock } from '../model/model-files.js';
-import type { SimOptions } from '../options.js';
+import type { SimPlan } from '../plan.js';
 import type { SimReplica } from '../storage/replica.js';
 import type { SimKms } from './kms.js';
 import type { SimNetwork } from './network.js';
@@ -75,19 +75,9 @@ export interface SimWorld {
   readonly upgrade: UpgradeView;
   readonly leaving: DecommissionListView;
   readonly bugHooks: BugHooks;
-  readonly thinkMs: number;
-  readonly overrides: Pick<SimOptions, 'minBlockBytes' | 'leases' | 'blockTokens'>;
-  /** Disks may be lost and journals damaged. */
-  readonly losesDisks: boolean;
+  readonly plan: SimPlan;
   readonly files: RecentFiles;
   /** Limits for what clients do. */
-  readonly capturesOpenFiles: boolean;
-  /** True if rfs.namenode.snapshot.xattrs.max-bytes is 0. Otherwise no run reaches that limit. */
-  readonly forbidsKeptXAttrs: boolean;
-  /** Blocks are placed by consistent hashing. */
-  readonly ring: boolean;
-  /** The operator changes access policies. */
-  readonly hasPolicies: boolean;
   readonly bounds: WorkloadLimits;
   /** Undefined in runs without encryption zones. */
   readonly kms: SimKms | undefined;
@@ -133,6 +123,7 @@ export interface SimFederationContext {
   /** The name of its nameservice; undefined for the root group. */
   readonly joinsAs: string | undefined;
   readonly firstEndpoint: number;
+  readonly plan: SimPlan;
   readonly racks: SimWorld['racks'];
   readonly scheduler: SimScheduler;
   readonly network: SimNetwork;
