@@ -8,8 +8,8 @@ describe('a simulated cluster under faults', () => {
   defineSimSeedTests(1, 1);
 
   test('the same seed gives the same run, and another seed gives another run', () => {
-    assert.equal(simulateAndChecksum(7, 5000), simulateAndChecksum(7, 5000));
-    assert.notEqual(simulateAndChecksum(7, 5000), simulateAndChecksum(8, 5000));
+    assert.equal(simulateAndChecksum(3, 5000), simulateAndChecksum(3, 5000));
+    assert.notEqual(simulateAndChecksum(3, 5000), simulateAndChecksum(9, 5000));
   });
 
   test('without faults there is only one leader, and it answers all clients', () => {
