@@ -25,8 +25,7 @@ export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: D
     if (!file.mayBeDamaged && !isClosed) throw new Error('it is still open');
     if (!file.mayBeDamaged) await checkReplicas(world, ledger, client, file);
     // As in HDFS, a file cannot be read while the length of its last block is unknown. An operator must salvage it.
-    if (!isClosed) ledger.checkSalvageable(file);
-    else if (file.flushedBytes > 0) await client.read(file, 0, file.flushedBytes);
+    if (isClosed && file.flushedBytes > 0) await client.read(file, 0, file.flushedBytes);
   };
   const repeat = async (work: () => Promise<void>, describe: (error: Error) => string): Promise<void> => {
     for (;;) {

@@ -169,6 +169,7 @@ export class Ledger {
   checkDurability(): void {
     const files = this.files.filter(({ syncedBytes, isStriped }) => syncedBytes > 0 && !isStriped);
     const replicasOf = this.scanDisks();
+    this.checkFlushedBytes(this.files, replicasOf);
     for (const file of files) {
       const { blocks, blockSizeBytes } = this.inodeOf(file);
       for (const [at, block] of blocks.slice(0, Math.ceil(file.syncedBytes / blockSizeBytes)).entries()) {
@@ -188,13 +189,14 @@ export class Ledger {
     }
   }
 
-  /** The disks still have the promised bytes of a damaged file. */
-  checkSalvageable(file: LedgerFile): void {
-    assertInvariant(
-      file.isStriped || this.prefixOn(file, this.scanDisks(), () => true) >= file.flushedBytes,
-      'durability',
-      () => `${file.path} has lost more than the faults explain${this.describe(file)}`,
-    );
+  /** The current replicas have all promised bytes. Call it before a fault, whose excuse would hide an earlier loss. */
+  checkFlushedBytes(files: readonly LedgerFile[] = this.files, replicasOf = this.scanDisks()): void {
+    for (const file of files)
+      assertInvariant(
+        file.isStriped || file.flushedBytes === 0 || this.prefixOn(file, replicasOf, () => true) >= file.flushedBytes,
+        'flushed bytes',
+        () => `${file.path} has lost more than the faults explain${this.describe(file)}`,
+      );
   }
 
   /** The file is closed with this length. */
@@ -254,6 +256,7 @@ export class Ledger {
       const counts = ({ machine, disk, isTorn }: DiskReplica, { state }: ModelBlock): boolean =>
         state === 'complete' ||
         (!dead.includes(machine) && disk.condition !== 'failed' && (!isTorn || file.syncedBytes === file.flushedBytes));
+      this.checkFlushedBytes([file], replicasOf);
       file.promiseAtMost(this.prefixOn(file, replicasOf, counts));
     }
   }

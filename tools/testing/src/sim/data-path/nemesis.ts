@@ -225,6 +225,7 @@ export class DataPathNemesis {
     'hung disk': (machine) => this.afflict(machine, 'hung'),
     'full disk': (machine) => this.afflict(machine, 'full'),
     'failed disk': (machine) => {
+      this.ledger.checkFlushedBytes();
       this.afflict(machine, 'failed');
       this.ledger.recordLoss();
       return () => {
@@ -282,6 +283,7 @@ export class DataPathNemesis {
     const { random, world } = this;
     const [losingPercent, killedPercent] = [pick(random, [0, 0, 50, 100]), pick(random, [0, 100])];
     const stopped: DatanodeMachine[] = [];
+    this.ledger.checkFlushedBytes();
     for (const machine of world.datanodes) {
       const loses = machine === first || random.below(100) < losingPercent;
       if (!loses && random.below(100) >= killedPercent) continue;
