@@ -63,8 +63,12 @@ async function checkReplicas(
   for (const block of blocks) {
     const { b, offset, locs, blockIndices } = block;
     const lengthBytes = b.numBytes ?? 0;
-    const wanted = file.isStriped ? internalBlocksOf(b.blockId, lengthBytes).length : ledger.inodeOf(file).replication;
-    if (file.isStriped ? new Set(blockIndices).size < wanted : locs.length !== wanted)
+    const internalBlocks = file.isStriped ? internalBlocksOf(b.blockId, lengthBytes) : [];
+    const wanted = file.isStriped ? internalBlocks.length : ledger.inodeOf(file).replication;
+    const holders = new Set(internalBlocks.flatMap(({ id }) => replicasOf(id)).map(({ machine }) => machine));
+    // A group without an internal block to spare keeps its corrupt ones, and needs another datanode (deletions.md).
+    const lacksTarget = holders.size === world.datanodes.length && locs.length === wanted - SIM_EC_POLICY.parityUnits;
+    if (file.isStriped ? new Set(blockIndices).size < wanted && !lacksTarget : locs.length !== wanted)
       throw new Error(`block ${b.blockId} has ${locs.length} replicas instead of ${wanted}`);
     const { kind = 'consistent' } = file.isStriped ? await dfs.checkParity(block, SIM_EC_POLICY) : {};
     assertInvariant(kind !== 'mismatch', 'parity', () => `the internal blocks of ${b.blockId} contradict each other`);
