@@ -66,6 +66,8 @@ export class Ledger {
   readonly files: LedgerFile[] = [];
   /** Closed files in snapshots. Their paths begin with that of the snapshot. */
   readonly snapshotFiles: LedgerFile[] = [];
+  /** Is called with the datanodes of each pipeline that has acknowledged an hflush. */
+  onFlush: ((pipeline: readonly DatanodeMachine[]) => void) | undefined;
   /** True once a disk has failed or lost unsynced data. */
   hasLosses = false;
   private readonly world: DataPathWorld;
@@ -116,8 +118,8 @@ export class Ledger {
   /** The promises, and a line for each block with its replicas on the disks. */
   describe(file: LedgerFile): string {
     const replicasOf = this.scanDisks();
-    const { blocks, expected, isStriped } = this.inodeOf(file);
-    const pipeline = this.world.datanodes.filter(({ uuid }) => expected.some((each) => each.datanodeUuid === uuid));
+    const { blocks, isStriped } = this.inodeOf(file);
+    const pipeline = this.pipelineOf(file);
     const lines = blocks.map(({ id, stamp, state, lengthBytes }) => {
       const ids = isStriped ? internalBlocksOf(id, STRIPE_BYTES).map((each) => each.id) : [id];
       const replicas = ids
@@ -139,15 +141,15 @@ export class Ledger {
 
   /** All bytes of a replicated file are acknowledged. Each datanode of the pipeline must have them. */
   flushed(file: LedgerFile, isSynced: boolean): void {
-    const { blocks, expected, blockSizeBytes } = this.inodeOf(file);
-    const last = blocks.at(-1);
+    const { blocks, blockSizeBytes } = this.inodeOf(file);
+    const [last, pipeline] = [blocks.at(-1), this.pipelineOf(file)];
     file.flushedBytes = file.bytes.length;
     if (isSynced && file.syncsBlocks) file.syncedBytes = file.bytes.length;
     const wanted = file.bytes.subarray((blocks.length - 1) * blockSizeBytes);
     for (const replica of last?.state === 'open' ? this.scanDisks()(last.id) : []) {
       const { machine, disk, stamp, data } = replica;
       if (stamp !== last!.stamp || replica.isTorn) continue;
-      if (!expected.some(({ datanodeUuid }) => datanodeUuid === machine.uuid)) continue;
+      if (!pipeline.includes(machine)) continue;
       const holds = isSynced
         ? this.hasSynced(replica, wanted) && disk.hasDurableName(data)
         : commonPrefixBytes(data.bytes, wanted) === wanted.length;
@@ -160,6 +162,7 @@ export class Ledger {
     }
     this.excuseLosses([file]);
     this.excuseDeadDatanodes([file]);
+    if (!isSynced && pipeline.length > 0) this.onFlush?.(pipeline);
   }
 
   /**
@@ -289,6 +292,11 @@ export class Ledger {
       }
       offset += lengthBytes;
     }
+  }
+
+  private pipelineOf(file: LedgerFile): DatanodeMachine[] {
+    const { expected } = this.inodeOf(file);
+    return this.world.datanodes.filter(({ uuid }) => expected.some(({ datanodeUuid }) => datanodeUuid === uuid));
   }
 
   private hasSynced({ data, meta }: DiskReplica, bytes: Uint8Array): boolean {

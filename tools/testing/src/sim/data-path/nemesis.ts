@@ -13,12 +13,14 @@ import type { DataPathWorld } from './world.js';
 const ROLLING_PAUSE_MS = 4000;
 const SHORT_PAUSE_MS = 15_000;
 const POLL_MS = 250;
+/** After a power cut, half of the machines return within this time. */
+const REBOOT_MS = 500;
 /** A datanode usually registers within this time after its start. */
 const REGISTRATION_MS = 1000;
 /** After the outages of a prelude, this is enough to end all waits that they have begun, beyond the socket timeout. */
 const CALM_MS = 30_000;
-/** An aimed fault strikes at one of this many next changes. */
-const AIMED_CHANGES = 12;
+/** An aimed fault strikes at one of this many next changes, or after this time. */
+const [AIMED_CHANGES, AIMING_MS] = [12, 3000];
 /** A leader that stops waits this long for its successor. */
 const TRANSFER_MS = 400;
 
@@ -93,7 +95,7 @@ export class DataPathNemesis {
     );
   }
 
-  /** Calls `strike` at once, or directly after a disk has changed. Operations are too short to be hit often by chance. */
+  /** Calls `strike` at once, or directly after a flush or a change on a disk. Operations are too short to be hit often by chance. */
   private aim(strike: (machine?: DatanodeMachine) => void): void {
     const { datanodes, plan } = this.world;
     if (plan.aims === undefined || this.random.below(4) === 0) {
@@ -109,12 +111,13 @@ export class DataPathNemesis {
     for (const machine of datanodes)
       for (const disk of machine.disks)
         disk.onChange = (change) => change === plan.aims && changes-- === 0 && fire(machine);
-    this.after(plan.faultMs, fire);
+    if (plan.aims === 'flush') this.ledger.onFlush = (pipeline) => fire(pick(this.random, pipeline));
+    this.after(AIMING_MS, fire);
   }
 
   private strike(fault: DataPathFault, forMs: number, machine = pick(this.random, this.world.datanodes)): void {
     this.world.site.logOf('nemesis').info(fault, { datanode: machine.host.name, forMs });
-    const repair = this.inject[fault](machine);
+    const repair = this.inject[fault](machine, forMs);
     this.faults++;
     if (repair === undefined) return;
     this.repairs.add(repair);
@@ -148,7 +151,7 @@ export class DataPathNemesis {
   }
 
   /** Each fault gets a random datanode, which not all of them use. */
-  private readonly inject: Record<DataPathFault, (machine: DatanodeMachine) => Repair | undefined> = {
+  private readonly inject: Record<DataPathFault, (machine: DatanodeMachine, forMs: number) => Repair | undefined> = {
     'kill a datanode': (machine) => {
       machine.kill();
       return () => machine.start();
@@ -233,12 +236,12 @@ export class DataPathNemesis {
         machine.start();
       };
     },
-    'power cut': (machine) => {
+    'power cut': (machine, forMs) => {
       const percent = pick(this.random, [0, 0, 50, 100]);
       for (const member of this.world.cluster.members) if (this.random.below(100) < percent) this.crash(member);
-      return this.loseBytes(machine, (each) => each.losePower());
+      return this.loseBytes(machine, forMs, (each) => each.losePower());
     },
-    'lose unsynced bytes': (machine) => this.loseBytes(machine, (each) => each.loseUnsynced()),
+    'lose unsynced bytes': (machine, forMs) => this.loseBytes(machine, forMs, (each) => each.loseUnsynced()),
   };
 
   /** The leader, if there is one. */
@@ -279,7 +282,7 @@ export class DataPathNemesis {
   }
 
   /** Strikes `first` and any subset of the others. The rest may be killed too, and so may the clients. They return one by one. */
-  private loseBytes(first: DatanodeMachine, lose: (machine: DatanodeMachine) => void): Repair {
+  private loseBytes(first: DatanodeMachine, forMs: number, lose: (machine: DatanodeMachine) => void): Repair {
     const { random, world } = this;
     const [losingPercent, killedPercent] = [pick(random, [0, 0, 50, 100]), pick(random, [0, 100])];
     const stopped: DatanodeMachine[] = [];
@@ -291,7 +294,7 @@ export class DataPathNemesis {
       if (loses) lose(machine);
       else machine.kill();
       stopped.push(machine);
-      this.after(random.below(world.plan.outageMs), () => {
+      this.after(random.below(pick(random, [REBOOT_MS, forMs + 1])), () => {
         machine.start();
         if (world.plan.recoversEagerly) this.after(random.below(REGISTRATION_MS), () => this.recoverOrphans());
       });

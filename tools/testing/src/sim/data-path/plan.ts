@@ -69,8 +69,8 @@ export function drawPlan(seed: number) {
     /** The average time between two faults, and the longest that one lasts. */
     faultMs: one(500, 1000, 3000),
     outageMs: one(500, 3000, 10_000, 30_000),
-    /** A fault may wait for one of the next changes of a file or a directory, and strike the datanode that makes it. */
-    aims: one<SimDiskChange | undefined>(undefined, 'content', 'directory'),
+    /** A fault may wait for a flush, or for one of the next changes on a disk, and strike a datanode that is involved. */
+    aims: one<SimDiskChange | 'flush' | undefined>(undefined, 'content', 'directory', 'flush', 'flush'),
     /** When a datanode returns from a power cut, the files of dead writers are recovered at once, as HBase does with its logs. */
     recoversEagerly: one(true, true, false),
     /** How long outages precede the silent datanode. */
