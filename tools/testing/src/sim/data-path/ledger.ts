@@ -177,15 +177,19 @@ export class Ledger {
       const { blocks, blockSizeBytes } = this.inodeOf(file);
       for (const [at, block] of blocks.slice(0, Math.ceil(file.syncedBytes / blockSizeBytes)).entries()) {
         const synced = file.bytes.subarray(at * blockSizeBytes, Math.min(file.syncedBytes, (at + 1) * blockSizeBytes));
-        for (const replica of replicasOf(block.id).filter(
+        const replicas = replicasOf(block.id);
+        for (const replica of replicas.filter(
           ({ stamp, disk }) => stamp === block.stamp && disk.condition !== 'failed',
         )) {
+          // The meta file of a copy is renamed first. Until its data follows, the old replica counts.
+          if (replicas.some((other) => other !== replica && other.data === replica.data)) continue;
           const holds =
             this.hasSynced(replica, synced) && (!replica.isFinalized || this.hasSynced(replica, replica.data.bytes));
           assertInvariant(
             holds,
             'durability',
-            () => `${replica.machine.host.name} has not synced its replica of ${block.id} (${file.path})`,
+            () =>
+              `${replica.machine.host.name} has not synced its replica of ${block.id} (${file.path})${this.describe(file)}`,
           );
         }
       }
