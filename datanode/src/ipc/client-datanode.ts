@@ -1,3 +1,4 @@
+import { FairWorkQueue } from '@rfs/base/collections';
 import type { FailureError } from '@rfs/base/failure';
 import { failure, refusalError } from '@rfs/protocol/exceptions';
 import type { DatanodeVolumeInfoProto, ExtendedBlockProto, RfsReplicaTrashResponseProto } from '@rfs/protocol/messages';
@@ -6,6 +7,7 @@ import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import { describeReplicaStorage } from '../compress-dedup/index.js';
 import { REPORTED_HADOOP_VERSION } from '../reports/index.js';
 import {
+  type Block,
   type FoundReplica,
   formatBlock,
   isFromBeforeRestart,
@@ -20,6 +22,8 @@ import { requireInitialized, requireReplicaStore, respondWithResult } from './re
 const NOTHING = {};
 /** A reader then asks the next datanode (DFSInputStream.readBlockLength). */
 const UNKNOWN_LENGTH = -1;
+/** A reader causes each check of a length, but the namenodes serve it as a datanode's call, on the connection of the heartbeats. */
+const LENGTH_CHECK_LIMITS = { maxRunning: 64, maxRunningPerCaller: 16, maxWaiting: 4096 };
 /**
  * The values of hadoop.common.configuration.version and hadoop.hdfs.configuration.version in Hadoop's default files.
  */
@@ -84,6 +88,7 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
       else call.fail(failure('IOException', `This datanode has no namenode ${nnAddress}`));
     },
   });
+  const lengthChecks = new FairWorkQueue(LENGTH_CHECK_LIMITS);
   table.add(protocols.clientDatanode, {
     ...adminCalls,
     ...restrictToPrivilegedUsers<typeof protocols.reconfiguration.methods>(
@@ -99,7 +104,15 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
           call.clientAddress,
         );
         if (refusal !== undefined) throw refusalError('InvalidToken', refusal.message);
-        return { length: await visibleLength(node, store, block) };
+        const isLongest = (replica: Block) =>
+          lengthChecks.run(
+            call.user,
+            () => !call.isGone(),
+            () => node.isLongestReplica(replica),
+            () =>
+              refusalError('RetriableException', 'Too many readers wait for the length of a replica. Try again later.'),
+          );
+        return { length: await visibleLength(store, block, isLongest) };
       }),
     getBlockLocalPathInfo: (call) =>
       call.fail(
@@ -124,7 +137,11 @@ export function addClientDatanodeProtocol(table: ProtocolTable, node: IpcDeps): 
  * How much of a replica readers may see. A replica with a newer generation stamp than the block is accepted too
  * (FsDatasetImpl.getReplicaVisibleLength).
  */
-async function visibleLength(node: IpcDeps, store: ReplicaStore, proto: ExtendedBlockProto): Promise<number> {
+async function visibleLength(
+  store: ReplicaStore,
+  proto: ExtendedBlockProto,
+  isLongest: IpcDeps['isLongestReplica'],
+): Promise<number> {
   const block = blockFromProto(proto);
   const view = store.viewInPool(block);
   if (view === null) {
@@ -139,7 +156,7 @@ async function visibleLength(node: IpcDeps, store: ReplicaStore, proto: Extended
   const { generationStamp, visibleBytes: lengthBytes } = view;
   if (lengthBytes === undefined) return UNKNOWN_LENGTH;
   if (!(await isFromBeforeRestart(store, view))) return lengthBytes;
-  return (await node.isLongestReplica({ ...block, generationStamp, lengthBytes })) ? lengthBytes : UNKNOWN_LENGTH;
+  return (await isLongest({ ...block, generationStamp, lengthBytes })) ? lengthBytes : UNKNOWN_LENGTH;
 }
 
 async function volumeReport(store: ReplicaStore, node: IpcDeps): Promise<DatanodeVolumeInfoProto[]> {

@@ -2,7 +2,7 @@ import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type ProtocolTable, protocols, type RpcHandlers } from '@rfs/protocol/rpc';
 import { replicaStateToProto } from '../reports/index.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../store/index.js';
-import { blockFromProto } from '../transfer/index.js';
+import { blockFromProto, checkBlockIdAndStamps } from '../transfer/index.js';
 import { restrictToPrivilegedUsers } from './authorization.js';
 import type { IpcDeps } from './dependencies.js';
 import { requireReplicaStore, respondWithResult } from './respond.js';
@@ -12,11 +12,9 @@ export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcDeps): v
   const handlers: RpcHandlers<typeof protocols.interDatanode.methods> = {
     initReplicaRecovery: (call, { block: command }) =>
       void respondWithResult(call, async () => {
-        const found = await initReplicaRecovery(
-          requireReplicaStore(node),
-          blockFromProto(command.block.b),
-          command.newGenStamp,
-        );
+        const block = blockFromProto(command.block.b);
+        checkBlockIdAndStamps(block, command.newGenStamp);
+        const found = await initReplicaRecovery(requireReplicaStore(node), block, command.newGenStamp);
         if (found === null) return { replicaFound: false };
         return {
           replicaFound: true,
@@ -24,13 +22,14 @@ export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcDeps): v
           block: { blockId: found.blockId, genStamp: found.generationStamp, numBytes: found.lengthBytes },
         };
       }),
-    updateReplicaUnderRecovery: (call, { block, recoveryId, newLength, newBlockId }) =>
+    updateReplicaUnderRecovery: (call, { block, recoveryId, newLength, newBlockId = 0 }) =>
       void respondWithResult(call, async () => {
+        checkBlockIdAndStamps(blockFromProto({ ...block, blockId: newBlockId }), recoveryId);
         const volume = await updateReplicaUnderRecovery(
           requireReplicaStore(node),
           blockFromProto(block),
           recoveryId as GenerationStamp,
-          (newBlockId ?? 0) as BlockId,
+          newBlockId as BlockId,
           newLength,
         );
         return { storageUuid: volume.storageId };

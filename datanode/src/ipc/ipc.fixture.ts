@@ -26,8 +26,9 @@ function gateFor(...users: readonly string[]): ServicePolicy {
 /** The store of a datanode with a real RPC port. */
 export class IpcFixture {
   readonly replicas = new ReplicaStoreFixture(1);
+  /** The namenodes' response to a check of a replica's length. */
+  isLongestReplica = async (): Promise<boolean> => true;
   /** The orders that the datanode got. */
-  hasLongestReplicas = true;
   readonly orders: string[] = [];
   registered = true;
   private readonly uuid: string;
@@ -93,7 +94,7 @@ export class IpcFixture {
         steps: {},
       }),
       refreshNamenodes: async () => void this.orders.push('refresh'),
-      isLongestReplica: async () => this.hasLongestReplicas,
+      isLongestReplica: () => this.isLongestReplica(),
       uptimeMs: () => 61_999,
       pause: () => new Promise<void>(setImmediate),
       balancerBandwidth: () => 12_345,

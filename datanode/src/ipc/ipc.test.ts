@@ -13,6 +13,8 @@ import {
 import { blockToProto } from '../transfer/index.js';
 import { IpcFixture, TEST_DATANODE_USER } from './ipc.fixture.js';
 
+const NO_TOKEN = { identifier: new Uint8Array(), password: new Uint8Array(), kind: '', service: '' };
+
 type Methods = typeof protocols.clientDatanode.methods;
 
 /** The response, or the code of the refusal. */
@@ -43,12 +45,81 @@ test('the visible length of an open block is what the pipeline has acknowledged'
   assert.equal(await visible(5, 1002), 'RetriableException');
   node.registered = true;
   // After a restart, another datanode may have bytes that this one's file system has lost.
-  node.hasLongestReplicas = false;
+  node.isLongestReplica = async () => false;
   assert.deepEqual(await visible(5, 1002), { length: 3000 });
   await node.replicas.crash();
   assert.deepEqual(await visible(5, 1002), { length: -1 });
-  node.hasLongestReplicas = true;
+  node.isLongestReplica = async () => true;
   assert.deepEqual(await visible(5, 1002), { length: 3000 });
+  await node.end();
+});
+
+test('one reader causes few calls to the namenodes at a time, and does not delay another reader', async () => {
+  const node = await IpcFixture.start();
+  const data = seededBytes(3000);
+  const writer = await createTestReplica(node.replicas.store, makeTestBlock(5));
+  await writer.write(data, checksumsOf(TEST_CHECKSUM_FORMAT, data));
+  await node.replicas.crash();
+  let respond!: (isLongest: boolean) => void;
+  const response = new Promise<boolean>((resolve) => {
+    respond = resolve;
+  });
+  let checks = 0;
+  node.isLongestReplica = () => {
+    checks++;
+    return response;
+  };
+  const [eve, request] = [node.client('eve'), { block: blockToProto(makeTestBlock(5)) }];
+  const flood = Array.from({ length: 40 }, () =>
+    callAsync(eve, protocols.clientDatanode, 'getReplicaVisibleLength', request),
+  );
+  // The calls of one connection begin in order.
+  await callAsync(eve, protocols.clientDatanode, 'getDatanodeInfo', {});
+  const floodChecks = checks;
+  node.isLongestReplica = async () => true;
+  assert.deepEqual(await send(node, 'getReplicaVisibleLength', request, 'ann'), { length: 3000 });
+  respond(true);
+  assert.deepEqual(await Promise.all(flood), new Array(40).fill({ length: 3000 }));
+  await node.end();
+  assert.equal(floodChecks, 16);
+});
+
+test('a recovery call with an impossible stamp, length or new block changes no replica', async () => {
+  const node = await IpcFixture.start();
+  const { store } = node.replicas;
+  const client = node.client();
+  const blockOf = (id: number) => ({ ...blockToProto(makeTestBlock(id)), numBytes: 1024 });
+  const codeOf = (response: unknown) => (response instanceof Failure ? response.code : 'done');
+  const init = (id: number, newGenStamp: number) => {
+    const block = {
+      b: blockOf(id),
+      offset: 0,
+      locs: [],
+      corrupt: false,
+      blockToken: NO_TOKEN,
+      isCached: [],
+      storageTypes: [],
+      storageIDs: [],
+      blockTokens: [],
+    };
+    return callAsync(client, protocols.interDatanode, 'initReplicaRecovery', { block: { block, newGenStamp } }).then(
+      codeOf,
+    );
+  };
+  const update = (id: number, newLength: number, newBlockId = id) =>
+    callAsync(client, protocols.interDatanode, 'updateReplicaUnderRecovery', {
+      block: blockOf(id),
+      recoveryId: 2000,
+      newLength,
+      newBlockId,
+    }).then(codeOf);
+  for (const id of [7, 8]) {
+    await storeTestReplica(store, makeTestBlock(id), seededBytes(1024));
+    assert.deepEqual([await init(id, 2 ** 60), await init(id, 2000)], ['IOException', 'done']);
+  }
+  assert.equal(await update(7, -512), 'IOException');
+  assert.deepEqual(await Promise.all([update(7, 512, 8), update(8, 512, 7)]), ['IOException', 'IOException']);
+  assert.deepEqual([await update(7, 1024), await update(8, 1024)], ['done', 'done']);
   await node.end();
 });
 

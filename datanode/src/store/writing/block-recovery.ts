@@ -116,8 +116,12 @@ export function updateReplicaUnderRecovery(
     if (replica.onDiskBytes < newBytes) {
       throw refusalError('IOException', `rur.getNumBytes() < newlength = ${newBytes}, rur=${replica}`);
     }
+    if (newBytes < 0) throw refusalError('IOException', `newlength = ${newBytes} is negative, rur=${replica}`);
     const isShortened = newBytes < replica.onDiskBytes;
     if (newBlockId > 0 && newBlockId !== oldBlock.blockId) {
+      // Two recoveries that copy to each other's block would each wait for the other's lock.
+      if (store.openReplica(newBlockId)?.state === 'RUR')
+        throw refusalError('IOException', `The new block of ${replica} is being recovered itself`);
       const copy = (target: LockedBlock) => installPrefix(target, replica, recoveryId, newBytes);
       if (isShortened) await store.serialized(newBlockId, copy);
       await finalizeRecovered(locked, replica);
