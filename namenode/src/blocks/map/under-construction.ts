@@ -25,6 +25,8 @@ export interface ScheduledRecovery {
   primary: Datanode | undefined;
   /** The primary's registration when the command was sent. A restart changes the registration. */
   sentTo: DatanodeRegistration | undefined;
+  /** The registrations of the block's datanodes that were not silent when the command was sent. */
+  responsive?: readonly DatanodeRegistration[];
 }
 
 /** Additional information about a block until it is complete (BlockUnderConstructionFeature). */

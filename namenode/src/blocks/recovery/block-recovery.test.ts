@@ -36,3 +36,19 @@ test('live datanodes take turns as the primary of a block recovery, and a new le
   assert.deepEqual(cluster.blocks.recoveriesToRepeat(cluster.nowMs), [1]);
   assert.ok(!cluster.blocks.isRecovering(B, cluster.nowMs));
 });
+
+test('a recovery is repeated as soon as a datanode returns that it may have needed', () => {
+  const cluster = new BlockManagerHarness().start(2).lead();
+  const { blocks } = cluster;
+  blocks.events.blockAllocated(B, STAMP, 1 as InodeId, 2, refs);
+  for (let beats = 0; beats < 12; beats++) {
+    cluster.advance(3000);
+    cluster.heartbeat(0);
+  }
+  blocks.events.blockRecoveryStarted(B, STAMP, 0, NEWER, -1, refs, 0 as BlockId);
+  assert.equal(recoveries(cluster.heartbeat(0)).length, 1);
+  assert.deepEqual(blocks.recoveriesToRepeat(cluster.nowMs), []);
+  cluster.heartbeat(1);
+  cluster.advance(1000);
+  assert.deepEqual(blocks.recoveriesToRepeat(cluster.nowMs), [1]);
+});

@@ -9,7 +9,7 @@ import { chooseDatanodeByWeight } from '../datanodes/weights.js';
 import type { BlockMap } from '../map/block-map.js';
 import type { BlockUnderConstruction } from '../map/under-construction.js';
 import type { NamenodeStatus } from '../namenode-status.js';
-import type { BlockRef, RandomSource } from '../types.js';
+import type { BlockRef, DatanodeRegistration, RandomSource } from '../types.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
 /** A recovery that has not completed after this many heartbeats is restarted (BLOCK_RECOVERY_TIMEOUT_MULTIPLIER). */
@@ -84,16 +84,25 @@ export class BlockRecovery {
 
   /**
    * False when there is no recovery, when it takes too long (BlockManager.getBlockRecoveryTimeout), or when its primary
-   * datanode died or was restarted. Also false when the primary is silent and another datanode is not.
+   * datanode died or was restarted. Also false when the primary is silent and another datanode is not, or when a datanode
+   * has returned since the command was sent: the primary gives up without one that may have more bytes, and does not report that.
    */
   private maySucceed(slot: number, construction: BlockUnderConstruction, nowMs: number): boolean {
     if (construction.recovery === undefined) return false;
-    const { sinceMs, primary, sentTo: reportedAs } = construction.recovery;
+    const { sinceMs, primary, sentTo: reportedAs, responsive } = construction.recovery;
     const { heartbeatIntervalMs } = this.deps.config;
     if (nowMs - sinceMs >= MAX_HEARTBEATS * heartbeatIntervalMs) return false;
     if (primary === undefined) return true;
     if (!primary.alive || (reportedAs !== undefined && reportedAs !== primary.registration)) return false;
-    return !primary.isSilent || this.locations(slot, construction).every(({ datanode }) => datanode.isSilent);
+    const current = this.responsive(slot, construction);
+    if (responsive !== undefined && current.some((registration) => !responsive.includes(registration))) return false;
+    return !primary.isSilent || current.length === 0;
+  }
+
+  private responsive(slot: number, construction: BlockUnderConstruction): DatanodeRegistration[] {
+    return this.locations(slot, construction).flatMap(({ datanode }) =>
+      datanode.isSilent ? [] : [datanode.registration],
+    );
   }
 
   /**
@@ -161,6 +170,7 @@ export class BlockRecovery {
       const locations = requested.map(({ storage }) => storage);
       construction.requested = locations.map((at) => at.datanode);
       recovery.sentTo = datanode.registration;
+      recovery.responsive = this.responsive(slot, construction);
       items.push({
         block: { id, stamp: map.stampOf(slot), lengthBytes: map.lengthOf(slot) },
         newStamp: recovery.newStamp,

@@ -75,3 +75,11 @@ test('a datanode that has not registered since the start is counted in a recover
   cluster.silence(heartbeatExpiryMs(DEFAULT_BLOCK_MANAGER_CONFIG));
   assert.equal(isLongest(cluster, 900), true);
 });
+
+test('a replica that is still being written counts as reported, so its readers do not wait for an unregistered datanode', () => {
+  const cluster = writtenTo(0, 9);
+  assert.equal(cluster.blocks.expectedLocations(B).isReported, false);
+  cluster.fullReport(0, [{ id: B, stamp: STAMP, lengthBytes: 700, state: ReplicaStateProto.RBW }]);
+  cluster.settle();
+  assert.equal(cluster.blocks.expectedLocations(B).isReported, true);
+});

@@ -18,6 +18,8 @@ export interface ExpectedLocations {
   readonly awaited: readonly string[];
   /** How many of those cannot be listed as locations, because they or their storages have not registered with this node. */
   readonly unregistered: number;
+  /** True if a live datanode of the pipeline has reported a replica, finalized or not. */
+  readonly isReported: boolean;
   /** The dead datanodes. Any data on them is available only if they return. */
   readonly dead: readonly { readonly datanode: Datanode; readonly storageId: string }[];
   /** The ids of unknown datanodes that should have registered by now. They may have been replaced. */
@@ -28,6 +30,7 @@ export const NO_EXPECTED_LOCATIONS: ExpectedLocations = {
   isWritten: false,
   awaited: [],
   unregistered: 0,
+  isReported: false,
   dead: [],
   gone: [],
 };
@@ -41,8 +44,9 @@ interface Deps {
 
 export function expectedLocationsOf(
   { status, liveness, config, datanodes }: Deps,
-  { expected, requested }: BlockUnderConstruction,
+  construction: BlockUnderConstruction,
 ): ExpectedLocations {
+  const { expected, requested } = construction;
   const awaited: string[] = [];
   const dead: { datanode: Datanode; storageId: string }[] = [];
   const gone: string[] = [];
@@ -60,5 +64,9 @@ export function expectedLocationsOf(
     else if (!requested.includes(datanode) || datanode.isStale(status.nowMs, config.staleIntervalMs))
       awaited.push(datanode.name);
   }
-  return { isWritten: expected.length > 0, awaited, unregistered, dead, gone };
+  const isReported = construction.reported.some(
+    ({ storage, blockIndex }) =>
+      storage.datanode.alive && storage.health !== 'FAILED' && construction.expects(storage, blockIndex),
+  );
+  return { isWritten: expected.length > 0, awaited, unregistered, isReported, dead, gone };
 }

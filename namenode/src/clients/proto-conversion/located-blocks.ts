@@ -212,8 +212,8 @@ export function checkLastBlockHasLocations(
   response: LocatedBlocksProto,
 ) {
   if (last === undefined || response.isLastBlockComplete || response.lastBlock === undefined) return undefined;
-  const { isWritten, unregistered } = source.blocks.expectedLocations(last.id);
-  const isUnreported = unregistered > 0 && source.blocks.inspect(last.id)?.replicas.length === 0;
+  const { isWritten, unregistered, isReported } = source.blocks.expectedLocations(last.id);
+  const isUnreported = unregistered > 0 && !isReported;
   if (!isWritten || (response.lastBlock.locs.length > 0 && !isUnreported)) return undefined;
   return failure('IOException', `No datanode is known that has the last block of the file, blk_${idToText(last.id)}`);
 }
