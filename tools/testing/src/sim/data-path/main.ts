@@ -53,7 +53,9 @@ async function findBugs(part: string): Promise<void> {
   const { findDataPathBug } = await import('./bugs/search.js');
   for (const name of Object.keys(DATA_PATH_BUGS).filter((each) => part === 'all' || each.includes(part))) {
     const found = await findDataPathBug(name, first, runs, printLog);
-    printLine(`${name}: ${found ? `found by seed ${found.seed} (${found.violation.message})` : 'missed'}`);
+    printLine(
+      `${name}: ${found ? `found by seed ${found.seed}, in run ${found.runs} (${found.violation.message})` : 'missed'}`,
+    );
     if (found === undefined) process.exitCode = 1;
   }
 }

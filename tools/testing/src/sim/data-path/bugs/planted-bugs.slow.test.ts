@@ -4,12 +4,12 @@ import { DATA_PATH_BUGS } from './planted-bugs.js';
 import { findDataPathBug } from './search.js';
 
 /** Each change of the code gives a seed another run, so the search must be longer than it usually takes. */
-const SEEDS = 500;
+const RUNS = 500;
 
 for (const name of Object.keys(DATA_PATH_BUGS)) {
   test(`ordinary seeds find a planted bug: ${name}`, async (t) => {
-    const found = await findDataPathBug(name, 1, SEEDS);
-    assert.ok(found !== undefined, `npm run sim:data -- --bug "${name}" --runs ${SEEDS}`);
+    const found = await findDataPathBug(name, 1, RUNS);
+    assert.ok(found !== undefined, `npm run sim:data -- --bug "${name}" --runs ${RUNS}`);
     t.diagnostic(`seed ${found.seed}: ${found.violation.message}`);
   });
 }
