@@ -133,6 +133,7 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
     ],
   },
   'a deletion is sent without the last check of redundancy': {
+    needs: ({ jobs, thinkMs }) => thinkMs < 1000 && jobs.filter((job) => job === 'replicate').length > 1,
     patches: [
       {
         module: 'namenode/dist/blocks/deletion/replica-deleter.js',
