@@ -167,12 +167,12 @@ export class DataPathClient {
       }
       case 'truncate':
         return this.truncate(file, position);
-      case 'replicate': {
-        const replication = this.world.plan.scenario === 'mixed' ? 1 + random.below(3) : 3;
-        file.lowestReplication = Math.min(file.lowestReplication, replication);
-        this.ledger.excuseLosses([file]);
-        return void (await dfs.setReplication(file.path, replication));
-      }
+      case 'replicate':
+        await this.setReplication(file);
+        // The second change may come while the first is being carried out.
+        if (random.below(2) === 0) return;
+        await pause(this.process, random.below(POLL_MS));
+        return this.setReplication(file);
       case 'recover':
         for (let polls = 0; polls < RECOVERY_POLLS && !(await this.settleIfClosed(file)); polls++) {
           if (polls % POLLS_PER_RECOVERY === 0) await dfs.recoverLease(file.path);
@@ -205,6 +205,13 @@ export class DataPathClient {
     this.ledger.files.push(file);
     await this.write(file, stream, syncBlocks);
     file.owner = undefined;
+  }
+
+  private async setReplication(file: LedgerFile): Promise<void> {
+    const replication = this.world.plan.scenario === 'mixed' ? 1 + this.random.below(3) : 3;
+    file.lowestReplication = Math.min(file.lowestReplication, replication);
+    this.ledger.excuseLosses([file]);
+    await this.dfs.setReplication(file.path, replication);
   }
 
   private async truncate(file: LedgerFile, lengthBytes: number): Promise<void> {
