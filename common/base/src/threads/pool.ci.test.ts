@@ -57,7 +57,10 @@ test('connections go to the worker with the fewest, and logs, metrics and settin
 
 test('the limit on connections is that of the process', async (t) => {
   const { greeted } = await start(t, 2);
-  const [oldest] = [await greeted(), await greeted()];
+  const oldest = await greeted();
+  // Workers defer their reports, so without this wait the main thread could count the second connection first.
+  while (acceptedConnections.anonymous.size === 0) await turn();
+  await greeted();
   const { max } = acceptedConnections.anonymous;
   acceptedConnections.anonymous.max = 2;
   await Promise.all([once(oldest.socket, 'close'), greeted()]);
