@@ -8,6 +8,7 @@ export type { NamenodeEnv, OfflineCommandEnv } from './env.js';
 export type { FeatureOpenContext, FeatureStartContext, NamenodeFeature, StartedFeature } from './feature.js';
 export { startJournalNode } from './journal-node.js';
 export { clusterSecretPath, openClusterSecret, writeSecureClusterMarker } from './member/cluster-secret.js';
+export { transferLeadership } from './member/group.js';
 export { type AssembledMember, assembleMember, type StateReplication } from './member/member.js';
 export { checkFeatureSettings, missingFeatureRouteRefusal } from './missing-features.js';
 export { type RunningNamenode, startNamenode } from './node.js';

@@ -216,7 +216,10 @@ function leaderLogger(replicator: RaftReplicator, log: Logger, roleChanged: (() 
 const TRANSFER_MS = 400;
 
 /** Transfers leadership if another member can take it. Resolves after a short time limit in any case. */
-export function transferLeadership({ group, membershipManager }: RaftMember, clock: Clock): Promise<void> {
+export function transferLeadership(
+  { group, membershipManager }: Pick<RaftMember, 'group' | 'membershipManager'>,
+  clock: Clock,
+): Promise<void> {
   if (!group.leading || group.members.length < 2) return Promise.resolve();
   return new Promise((resolve) => {
     const late = clock.setTimer(TRANSFER_MS, resolve);

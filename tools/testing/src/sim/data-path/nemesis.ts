@@ -1,4 +1,6 @@
 import type { Random } from '@rfs/base/env';
+import { RaftGroupView } from '@rfs/namenode/consensus/replicator';
+import { transferLeadership } from '@rfs/namenode/node';
 import { NO_LINK_FAULTS } from '../world/network.js';
 import type { SimMember } from '../world/types.js';
 import type { DataPathClient } from './client.js';
@@ -21,8 +23,6 @@ const REGISTRATION_MS = 1000;
 const CALM_MS = 30_000;
 /** An aimed fault strikes at one of this many next changes, or after this time. */
 const [AIMED_CHANGES, AIMING_MS] = [12, 3000];
-/** A leader that stops waits this long for its successor. */
-const TRANSFER_MS = 400;
 
 /** A client's machine. A client that has ended is started again. */
 export interface ClientMachine {
@@ -189,8 +189,9 @@ export class DataPathNemesis {
         this.crash(member);
       };
       running?.process.run(() => {
-        running.process.setTimer(TRANSFER_MS, exit);
-        if (running.replicator.leading) running.membershipManager.transfer('', () => running.process.setTimer(0, exit));
+        const { replicator, membershipManager, process } = running;
+        const group = new RaftGroupView(replicator);
+        void transferLeadership({ group, membershipManager }, process).then(() => process.setTimer(0, exit));
       });
       return undefined;
     },
