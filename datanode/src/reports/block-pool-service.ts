@@ -468,7 +468,8 @@ export class BlockPoolService
   private stateOf({ blockId, generationStamp, lengthBytes }: ReplicaView): ReceivedDeletedBlockInfoProto {
     const state = stateBeforeRecovery(this.opened?.openReplica(blockId));
     const status = state === 'FINALIZED' ? BlockStatus.RECEIVED : BlockStatus.RECEIVING;
-    return { block: { blockId, genStamp: generationStamp, numBytes: lengthBytes }, status };
+    const block = { blockId, genStamp: generationStamp, numBytes: lengthBytes };
+    return { block, status, rfsAwaitsRecovery: state === 'RWR' || undefined };
   }
 
   private report(volume: Volume, info: ReceivedDeletedBlockInfoProto): void {

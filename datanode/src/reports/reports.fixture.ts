@@ -41,6 +41,8 @@ export class ReportingFixture {
   readonly notified: string[] = [];
   /** The ids of replicas that will be deleted soon. */
   readonly going: number[] = [];
+  /** The ids of the initial replicas that were being written before the start. */
+  readonly unfinalized: number[] = [];
   readonly namenodes: FakeNamenode[] = [];
   readonly service: BlockPoolService;
   cacheCapacityBytes = 0;
@@ -144,7 +146,8 @@ export class ReportingFixture {
   }
 
   private place(id: number): void {
-    const directory = join(this.root, 'data/current/BP-1/current/finalized/subdir0/subdir0');
+    const subdirectory = this.unfinalized.includes(id) ? 'rbw' : 'finalized/subdir0/subdir0';
+    const directory = join(this.root, 'data/current/BP-1/current', subdirectory);
     fs.mkdirSync(directory, { recursive: true });
     fs.writeFileSync(join(directory, `blk_${id}`), Buffer.alloc(id));
     fs.writeFileSync(join(directory, `blk_${id}_1001.meta`), Buffer.alloc(11));

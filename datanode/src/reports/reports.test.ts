@@ -309,6 +309,20 @@ test("the replica report to a destination nameservice waits for the source's com
   await fixture.end();
 });
 
+test('a replica that is reported to a nameservice again is marked if it awaits recovery', async () => {
+  const fixture = new ReportingFixture([1, 2]);
+  fixture.unfinalized.push(2);
+  fixture.start(1, (namenode) => Object.assign(namenode, { number: 0 }));
+  const [namenode] = fixture.namenodes as [FakeNamenode];
+  await namenode.until(() => namenode.increments.length === 1);
+  await fixture.end();
+  const infos = namenode.increments[0]!.blocks.flatMap(({ blocks }) => blocks);
+  assert.deepEqual(infos.map((info) => [info.block.blockId, info.status, info.rfsAwaitsRecovery]).sort(), [
+    [1, BlockStatus.RECEIVED, undefined],
+    [2, BlockStatus.RECEIVING, true],
+  ]);
+});
+
 test('a namenode of another namespace is refused', async () => {
   const fixture = new ReportingFixture().start(2, (namenode, index) => {
     namenode.namespaceId = 7 + index;

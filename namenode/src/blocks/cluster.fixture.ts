@@ -193,7 +193,7 @@ export class BlockManagerHarness {
     this.blocks.datanodeHandler.incrementalReport(
       testDatanodeUuid(i),
       storage,
-      [{ block, status, deleteHint, fingerprint, verified }],
+      [{ block, status, deleteHint, fingerprint, verified, awaitsRecovery: replica.state === ReplicaState.RWR }],
       this.nowMs,
     );
   }

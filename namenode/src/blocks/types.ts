@@ -175,6 +175,8 @@ export interface IncrementalReportEntry {
   readonly fingerprint: ReplicaFingerprint | undefined;
   /** True if the datanode has just verified the replica against its checksums and its digest. */
   readonly verified: boolean;
+  /** True if a `RECEIVING` replica is RWR: its datanode has restarted, so it no longer grows. */
+  readonly awaitsRecovery?: boolean;
 }
 
 /** The full report of one storage: either the buffers of BlockListAsLongs, or the old format with a list of longs. */

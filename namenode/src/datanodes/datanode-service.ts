@@ -317,7 +317,7 @@ export class DatanodeService {
     const ownership = pool.ownership();
     for (const storage of request.blocks) {
       const entries: IncrementalReportEntry[] = [];
-      for (const { block, status, deleteHint, rfsDigest, rfsVerified } of storage.blocks) {
+      for (const { block, status, deleteHint, rfsDigest, rfsVerified, rfsAwaitsRecovery } of storage.blocks) {
         if (!isId(block.blockId)) return failure('IOException', 'a block id that this namenode cannot store');
         entries.push({
           block: {
@@ -329,6 +329,7 @@ export class DatanodeService {
           deleteHint: deleteHint ?? '',
           fingerprint: fingerprint(rfsDigest),
           verified: rfsVerified ?? false,
+          awaitsRecovery: rfsAwaitsRecovery ?? false,
         });
         if (status !== BlockStatus.DELETED) ownership?.add(block.blockId as BlockId, true);
       }

@@ -5,7 +5,7 @@ import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { type ImportedBlock, StoredBlockState as StoredState } from '../../namespace/index.js';
 import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { Datanode } from '../datanodes/datanode.js';
-import { BlockState, StorageType } from '../types.js';
+import { BlockState, ReplicaState, StorageType } from '../types.js';
 
 const BLOCK = 7 as BlockId;
 /** This nameservice gives out the odd stamps. */
@@ -238,6 +238,19 @@ test('only a leader that is sure of a block claims its replicas', () => {
   assert.equal(statuses(), 'disowned, disowned');
   member.blocks.setLeader(false, member.nowMs);
   assert.equal(statuses(), 'nothing, nothing');
+});
+
+test('the length of an imported open block is confirmed once its datanodes have said that they have restarted', () => {
+  const member = new Member().lead();
+  member.import([], { state: StoredState.UNDER_CONSTRUCTION, lengthBytes: 0, expected: [0, 1].map(storageOf) });
+  member.commit();
+  member.orders();
+  const isLongest = (lengthBytes: number) =>
+    member.blocks.isLongestReplica({ id: BLOCK, stamp: THEIRS as GenerationStamp, lengthBytes }, testDatanodeUuid(0));
+  member.incremental(1, 'RECEIVING', REPLICA);
+  assert.equal(isLongest(100), false, 'the other replica may still grow');
+  member.incremental(1, 'RECEIVING', { ...REPLICA, state: ReplicaState.RWR });
+  assert.deepEqual([isLongest(99), isLongest(100)], [false, true]);
 });
 
 test('block reports received between export and import override the location hints', () => {

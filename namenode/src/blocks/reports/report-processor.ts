@@ -213,7 +213,8 @@ export class ReplicaReportProcessor {
     }
     storage.deletedSinceMark?.delete(id);
     const slot = map.slotOf(owningBlockId(id));
-    const state = entry.status === 'RECEIVING' ? ReplicaState.RBW : ReplicaState.FINALIZED;
+    const openState = entry.awaitsRecovery ? ReplicaState.RWR : ReplicaState.RBW;
+    const state = entry.status === 'RECEIVING' ? openState : ReplicaState.FINALIZED;
     if (state === ReplicaState.FINALIZED && !entry.verified) storage.datanode.dropScheduled(storage.type);
     if (this.isOvertaken(slot, storage, id, stamp)) return;
     this.processReplica(slot, storage, id, stamp, lengthBytes, state, storage.epoch, hint, entry.fingerprint);
