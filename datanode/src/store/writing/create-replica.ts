@@ -102,17 +102,11 @@ export async function createReplicaWithFiles(
   }
 }
 
-/** Refuses the copy unless it supersedes every replica of the block here, and no later recovery needs it. */
+/** Refuses the copy unless it can supersede every replica of the block here. Its installation checks again. */
 function checkReplaceable(store: ReplicaStore, block: Block): void {
   const view = store.view(block.blockId);
-  const open = store.openReplica(block.blockId);
-  const recoveryId = open?.state === 'RUR' ? open.recoveryId : 0;
-  if (
-    view !== null &&
-    (!isSupersededBy(view, block.generationStamp, block.lengthBytes) || recoveryId > block.generationStamp)
-  ) {
+  if (view !== null && !isSupersededBy(store, view, block.generationStamp, block.lengthBytes, 'FINALIZED'))
     throw replicaAlreadyExistsError(block, view.state);
-  }
   const copy = store.copyOf(block.blockId);
   if (copy !== undefined && copy.generationStamp >= block.generationStamp)
     throw replicaAlreadyExistsError(block, copy.state);

@@ -3,7 +3,7 @@ import { refusalError } from '@rfs/protocol/exceptions';
 import { RollbackFailed, runFileOperations } from '../disk/file-operations.js';
 import { BACKGROUND_IO_CLIENT, type FileOperation, type FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
-import type { LockedBlock } from '../replica-store.js';
+import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
 import { replicaPaths, type UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
@@ -109,7 +109,7 @@ export async function installReplicaCopy(
   locked.assertCovers(copy);
   const old = store.view(blockId);
   const isWritten = (store.openReplica(blockId)?.owner ?? null) !== null;
-  if (old !== null && (isWritten || !isSupersededBy(old, generationStamp, copy.onDiskBytes))) {
+  if (old !== null && (isWritten || !isSupersededBy(store, old, generationStamp, copy.onDiskBytes, state))) {
     throw replicaAlreadyExistsError({ ...copy, poolId: store.poolId, lengthBytes: copy.onDiskBytes }, old.state);
   }
   const directory = state === 'RBW' ? volume.directories.rbw : volume.finalizedPath(blockId);
@@ -140,12 +140,22 @@ export async function installReplicaCopy(
 }
 
 /**
- * True if a complete copy with this stamp and length may replace the replica: the replica is older, or it is a prefix of
- * the copy that a power loss has left.
+ * True if a complete copy with this stamp and length may replace the replica. No later recovery may need the replica, and it
+ * must be older, or an unfinalized prefix of the copy that a power loss, a failed writer or a failed recovery has left.
+ * @param state the new state of the copy
  */
-export function isSupersededBy(old: ReplicaView, stamp: GenerationStamp, lengthBytes: number): boolean {
+export function isSupersededBy(
+  store: ReplicaStore,
+  old: ReplicaView,
+  stamp: GenerationStamp,
+  lengthBytes: number,
+  state: 'FINALIZED' | 'RBW',
+): boolean {
+  const open = store.openReplica(old.blockId);
+  if (open?.state === 'RUR' && open.recoveryId > stamp) return false;
   if (old.generationStamp !== stamp) return old.generationStamp < stamp;
-  return old.state === 'RWR' && old.lengthBytes < lengthBytes;
+  if (state === 'RBW') return old.state === 'RWR' && old.lengthBytes < lengthBytes;
+  return open?.owner === null && open.contentState !== 'FINALIZED' && old.lengthBytes <= lengthBytes;
 }
 
 /** Renames a copy over its own prefix. The data is first, because the old checksums still match its beginning. */

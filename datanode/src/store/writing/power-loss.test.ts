@@ -67,9 +67,9 @@ async function appending(store: ReplicaStore, writer: TestReplicaWriter, to: num
   return write(writer, to);
 }
 
-async function copying(store: ReplicaStore): Promise<TestReplicaWriter> {
+async function copying(store: ReplicaStore, stamp = 1002): Promise<TestReplicaWriter> {
   const writer = new TestReplicaWriter(store.files);
-  await createTemporary(store, makeTestBlock(ID, 1002), TEST_REPLICA_OPTIONS, writer);
+  await createTemporary(store, makeTestBlock(ID, stamp), TEST_REPLICA_OPTIONS, writer);
   return write(writer, 1300);
 }
 
@@ -120,6 +120,15 @@ const CHANGES: Readonly<Record<string, Change>> = {
     change: (store, writer) =>
       write(writer, 1300).then(() => recoverClose(store, makeTestBlock(ID), asGenerationStamp(1002), 1300)),
     stamp: 1002,
+    lengthBytes: 1300,
+  },
+  'a copy over an abandoned replica with the same stamp': {
+    before: async (store) => {
+      await (await hsynced(store)).stop();
+      return copying(store, 1001);
+    },
+    change: (_, writer) => writer.finish(),
+    stamp: 1001,
     lengthBytes: 1300,
   },
   'a lease recovery': {

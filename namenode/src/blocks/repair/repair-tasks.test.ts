@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { BlockManagerConfig } from '../config.js';
-import { BlockState } from '../types.js';
+import { BlockState, ReplicaState } from '../types.js';
 
 const MIB = 1024 * 1024;
 const STAMP = 1001 as GenerationStamp;
@@ -321,3 +321,29 @@ test('a block and a decommissioning datanode say what they wait for', () => {
   assert.match(activity()!, /^waiting for another datanode/);
   assert.deepEqual([...datanode.leavingServiceStatus!.blocksByActivity], [[activity(), 1]]);
 });
+
+for (const [cause, firstStamp] of [
+  ['its writer', STAMP],
+  ['a recovery that has changed its stamp', STAMP - 1],
+] as const) {
+  test(`the only possible target gets a copy, although a replica was left unfinalized there by ${cause}`, () => {
+    const cluster = new RepairCluster(3, 1, { pendingTimeoutMs: 10_000 });
+    const id = 1 as BlockId;
+    const pipeline = [0, 1, 2].map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: testStorageId(i) }));
+    cluster.blocks.events.blockAllocated(id, STAMP, 1 as InodeId, 3, pipeline);
+    const reportUnfinalized = (stamp: number) =>
+      cluster.fullReport(2, [{ id, stamp, lengthBytes: 50, state: ReplicaState.RBW }]);
+    reportUnfinalized(firstStamp);
+    cluster.settle();
+    cluster.received(id, STAMP, 100, 0, 1);
+    cluster.blocks.events.blockCompleted(id, STAMP, 100);
+    reportUnfinalized(STAMP);
+    const copies = Array.from({ length: 5 }, () => cluster.poll()).flat();
+    assert.deepEqual(
+      copies.map(({ targets }) => targets),
+      [[2]],
+    );
+    cluster.received(id, STAMP, 100, 2);
+    assert.deepEqual(cluster.where(id), [0, 1, 2]);
+  });
+}

@@ -8,7 +8,7 @@ import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import type { DatanodeRepairLimiter } from '../datanodes/repair-limiter.js';
 import type { Topology } from '../datanodes/topology.js';
 import { ReconstructionPriority } from '../health/priorities.js';
-import type { BlockMap } from '../map/block-map.js';
+import { type BlockMap, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement, PlacementRequest } from '../placement/index.js';
 import type { DatanodeRepairStatus, HeartbeatReport } from '../types.js';
@@ -96,7 +96,7 @@ export class BlockRepairTasks {
   }
 
   /**
-   * Chooses between one and `count` targets that have no replica of the block, and have room for a task.
+   * Chooses between one and `count` targets that can take a replica of the block, and have room for a task.
    * @param near the source, if the copy may stay in its rack
    */
   chooseTargets(
@@ -107,7 +107,11 @@ export class BlockRepairTasks {
     near: Datanode | undefined,
   ): DatanodeStorageInfo[] | 'busy target' | 'no target' {
     const { map, placement, status } = this.deps;
-    const holders = map.replicasOf(slot).map(({ storage }) => storage.datanode);
+    // A replica that the pipeline has left unfinalized never counts and is not deleted, but rfs's datanodes replace it with a copy.
+    const holders = map
+      .replicasOf(slot)
+      .filter(({ flags, storage }) => (flags & UNUSABLE_REPLICA_MASK) !== REPLICA_RBW || !storage.datanode.isRfs)
+      .map(({ storage }) => storage.datanode);
     let isAnyBusy = false;
     const request: PlacementRequest = {
       blockId: map.idOf(slot),

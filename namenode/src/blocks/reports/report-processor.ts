@@ -130,9 +130,13 @@ export class ReplicaReportProcessor {
       if (hasAllBytes) redundancy.replicaReopened(slot);
     }
     switch (verdict) {
-      case 'ignore':
-        if (ref >= 0) replicas.touch(slot, ref, storage, map.flagsAt(slot, ref), epoch);
+      case 'ignore': {
+        if (ref < 0) return;
+        // A recovery can fail after it has changed the stamp. A deletion with the old stamp would then fail for ever.
+        const isRestamped = replicas.stampAt(slot, ref) < stamp;
+        replicas.touch(slot, ref, storage, isRestamped ? REPLICA_RBW : map.flagsAt(slot, ref), epoch);
         return;
+      }
       case 'corrupt':
       case 'unfinalized':
         if (!status.leader) {
