@@ -162,7 +162,7 @@ export class BlockRecovery {
       if (construction === undefined || recovery === undefined) continue;
       const slot = map.slotOf(id);
       const policy = map.codingOf(slot);
-      const all = this.internalBlocks(slot, construction);
+      const all = this.toQuery(slot, construction);
       const fresh = all.filter(({ storage }) => !storage.datanode.isStale(status.nowMs, config.staleIntervalMs));
       // Each internal block that is omitted could make the recovered block group shorter. An rfs datanode decides
       // itself, because after a power loss the stale datanode may have the only complete replica.
@@ -181,6 +181,21 @@ export class BlockRecovery {
       });
     }
     return items;
+  }
+
+  /**
+   * The locations, and the live datanodes of the pipeline whose storage has failed or was replaced. A datanode chooses its
+   * volume itself, so only its response shows that it has no replica.
+   */
+  private toQuery(slot: number, construction: BlockUnderConstruction): InternalBlockLocation[] {
+    const found = this.internalBlocks(slot, construction);
+    for (const [at, { datanodeUuid }] of construction.expected.entries()) {
+      const datanode = this.deps.datanodes.get(datanodeUuid);
+      if (datanode?.alive !== true || found.some(({ storage }) => storage.datanode === datanode)) continue;
+      const storage = datanode.storages.find(({ health }) => health !== 'FAILED');
+      if (storage !== undefined) found.push({ storage, blockIndex: construction.blockIndexAt(at) });
+    }
+    return found;
   }
 
   /** The live storages that should have a replica with the current stamp, or have reported one. */

@@ -83,3 +83,20 @@ test('a replica that is still being written counts as reported, so its readers d
   cluster.settle();
   assert.equal(cluster.blocks.expectedLocations(B).isReported, true);
 });
+
+test('a recovery queries a datanode whose storage was replaced, instead of waiting for it for ever', () => {
+  const cluster = new BlockManagerHarness().start(2).lead();
+  const expected = [testStorageId(0), 'DS-replaced'].map((storageId, i) => ({
+    datanodeUuid: testDatanodeUuid(i),
+    storageId,
+  }));
+  const { events } = cluster.blocks;
+  events.blockAllocated(B, STAMP, 1 as InodeId, 2, expected);
+  events.blockRecoveryStarted(B, STAMP, 0, 1002 as GenerationStamp, -1, expected, 0 as BlockId);
+  const [item] = cluster.heartbeat(0).flatMap((command) => (command.kind === 'recover' ? command.items : []));
+  assert.deepEqual(
+    item?.locations.map(({ datanode }) => datanode.uuid),
+    [0, 1].map(testDatanodeUuid),
+  );
+  assert.deepEqual(expectedLocations(cluster), { awaited: [], dead: [] });
+});
