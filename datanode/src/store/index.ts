@@ -89,7 +89,6 @@ export {
 } from './writing/append-and-pipeline-recovery.js';
 export {
   initReplicaRecovery,
-  isFromBeforeRestart,
   type ReplicaRecoveryInfo,
   updateReplicaUnderRecovery,
 } from './writing/block-recovery.js';
@@ -104,4 +103,5 @@ export { syncFile } from './writing/fsync.js';
 export type { ReplicaWriteClient, WritableReplica } from './writing/open-for-write.js';
 export { createRepairReplica } from './writing/repair-replica.js';
 export { type ReplicaWriteListener, ReplicaWriter } from './writing/replica-writer.js';
+export { isFromBeforeRestart } from './writing/restarted-replicas.js';
 export { SharedReplicaLengths } from './writing/write-progress.js';

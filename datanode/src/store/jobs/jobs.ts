@@ -11,6 +11,7 @@ import { copyVerified, verifyReplicaFiles } from './verify.js';
  */
 const JOBS = {
   verify: verifyReplicaFiles,
+  verifyForClient: verifyReplicaFiles,
   digest: computeReplicaDigest,
   copyVerified,
   copyContent: copyReplicaContent,
@@ -28,8 +29,11 @@ export type ReplicaJobRunner = <Name extends ReplicaJobName>(
   pace?: JobThrottle,
 ) => Promise<Awaited<ReturnType<Jobs[Name]>>>;
 
-/** Runs jobs on the thread that calls it. All yield to clients, except the copy that an append or a truncation waits for. */
+/** The jobs that an append, a truncation or a recovery waits for. All others yield to clients. */
+const FOREGROUND_JOBS: readonly ReplicaJobName[] = ['copyContent', 'verifyForClient'];
+
+/** Runs jobs on the thread that calls it. */
 export function createLocalJobRunner(files: FileSystem, backgroundFiles = files): ReplicaJobRunner {
   return (name, args, pace = {}) =>
-    JOBS[name](name === 'copyContent' ? files : backgroundFiles, args as never, pace) as never;
+    JOBS[name](FOREGROUND_JOBS.includes(name) ? files : backgroundFiles, args as never, pace) as never;
 }

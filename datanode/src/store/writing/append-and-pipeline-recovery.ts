@@ -23,6 +23,7 @@ import {
   requireReplica,
   type WritableReplica,
 } from './open-for-write.js';
+import { findDamageFromRestart } from './restarted-replicas.js';
 
 /**
  * Opens a finalized replica for appending. It must have exactly the block's generation stamp and length
@@ -120,6 +121,7 @@ export function recoverClose(
       await bumpGenerationStamp(locked, open, newStamp);
       await finalizeRecovered(locked, open);
     } else {
+      await checkIntact(locked, view);
       const digest = await view.volume.catalog.find(subdirOf(view.blockId), view.blockId, view.generationStamp);
       const paths = store.pathsAt(view.volume, view.blockId, view.generationStamp);
       await syncReplica(store.files, paths);
@@ -209,6 +211,7 @@ async function reopen(
 ): Promise<WritableReplica> {
   const { store } = locked;
   const { files } = store;
+  await checkIntact(locked, view);
   const replica = replicaToReopen(view);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
   if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareDataFile(locked, replica, from.data);
@@ -312,6 +315,15 @@ function checkLength(view: ReplicaView, expectedBytes: number): void {
     'IOException',
     `Corrupted replica blk_${idToText(view.blockId)}_${view.generationStamp} with a length of ${view.lengthBytes} ` +
       `expected length is ${expectedBytes}`,
+  );
+}
+
+async function checkIntact(locked: LockedBlock, view: ReplicaView): Promise<void> {
+  const damage = await findDamageFromRestart(locked, view);
+  if (damage === undefined) return;
+  throw refusalError(
+    'IOException',
+    `Corrupted replica blk_${idToText(view.blockId)}_${view.generationStamp}: ${damage}`,
   );
 }
 

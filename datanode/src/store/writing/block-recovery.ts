@@ -13,6 +13,7 @@ import { bumpGenerationStamp, truncateUnfinalizedReplica } from './append-and-pi
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
 import { installReplicaCopy, moveToRbw, requireHealthyVolume } from './move-replica-files.js';
 import { replicaToReopen } from './open-for-write.js';
+import { findDamageFromRestart, isFromBeforeRestart } from './restarted-replicas.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
 export interface ReplicaRecoveryInfo {
@@ -48,7 +49,7 @@ export function initReplicaRecovery(
       );
     }
     const open = store.openReplica(block.blockId) ?? replicaToReopen(view);
-    const isDoubtful = open.contentState === 'FINALIZED' && (await mayHaveLostItsEnd(store, view, block));
+    const isDoubtful = open.contentState === 'FINALIZED' && (await mayHaveLostBytes(locked, view, block));
     requireHealthyVolume(view.volume);
     if (open.state === 'RUR' && open.recoveryId >= recoveryId) {
       throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
@@ -66,20 +67,13 @@ export function initReplicaRecovery(
 }
 
 /**
- * True for a finalized replica from before a restart whose length the namenode does not confirm. A pipeline finalizes its
- * replicas without a sync, so this one may be shorter than the others, and must not decide the recovery alone.
+ * True for a finalized replica from before a restart that is damaged, or whose length the namenode does not confirm. A
+ * pipeline finalizes its replicas without a sync, so this one may have less than the others, and must not decide the recovery alone.
  */
-async function mayHaveLostItsEnd(store: ReplicaStore, view: ReplicaView, block: Block): Promise<boolean> {
-  if (view.generationStamp !== block.generationStamp || view.lengthBytes === block.lengthBytes) return false;
-  return isFromBeforeRestart(store, view);
-}
-
-/** True if a replica was last written before this datanode started. A file system may have lost its unsynced bytes since. */
-export async function isFromBeforeRestart(store: ReplicaStore, view: ReplicaView): Promise<boolean> {
-  const state = store.openReplica(view.blockId)?.contentState ?? view.state;
-  if (state !== 'FINALIZED') return state === 'RWR';
-  const [stats] = await store.files.stats([(await store.pathsOf(view)).data]);
-  return (stats?.modifiedMs ?? 0) < store.openedMs;
+async function mayHaveLostBytes(locked: LockedBlock, view: ReplicaView, block: Block): Promise<boolean> {
+  if (view.generationStamp === block.generationStamp && view.lengthBytes !== block.lengthBytes)
+    return isFromBeforeRestart(locked.store, view);
+  return (await findDamageFromRestart(locked, view)) !== undefined;
 }
 
 /**

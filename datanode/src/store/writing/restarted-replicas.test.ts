@@ -1,0 +1,58 @@
+import assert from 'node:assert/strict';
+import fs from 'node:fs';
+import { type TestContext, test } from 'node:test';
+import type { ReplicaPaths } from '../disk/layout.js';
+import { META_HEADER_BYTES } from '../disk/meta-header.js';
+import {
+  asGenerationStamp,
+  makeTestBlock,
+  ReplicaStoreFixture,
+  seededBytes,
+  storeTestReplica,
+  TestReplicaWriter,
+} from '../store.fixture.js';
+import { openReplicaForAppend, recoverAppend, recoverClose } from './append-and-pipeline-recovery.js';
+import { initReplicaRecovery } from './block-recovery.js';
+
+/** Whole chunks, because an append verifies a partial one anyway. */
+const DATA = seededBytes(2048);
+const BLOCK = makeTestBlock(1, 1001, DATA.length);
+const NEW_STAMP = asGenerationStamp(1002);
+
+type Loss = (paths: ReplicaPaths) => void;
+
+const LOSSES: Readonly<Record<string, Loss>> = {
+  'a page of its data': ({ data }) => fs.writeFileSync(data, Buffer.from(DATA).fill(0, 0, 512)),
+  'its checksums': ({ meta }) => fs.truncateSync(meta, META_HEADER_BYTES),
+  'the header of its checksums': ({ meta }) => fs.truncateSync(meta, 0),
+};
+
+async function storeAfterRestart(t: TestContext, lose?: Loss) {
+  const fixture = await new ReplicaStoreFixture(1).start();
+  t.after(() => fixture.end());
+  const { store } = fixture;
+  await storeTestReplica(store, BLOCK, DATA);
+  const paths = await store.pathsOf(store.requireExact(BLOCK));
+  lose?.(paths);
+  const beforeStart = new Date(store.openedMs - 5000);
+  fs.utimesSync(paths.data, beforeStart, beforeStart);
+  return store;
+}
+
+for (const [what, lose] of Object.entries(LOSSES)) {
+  test(`a finalized replica that has lost ${what} joins no pipeline, and does not decide a recovery`, async (t) => {
+    const store = await storeAfterRestart(t, lose);
+    for (const restamp of [openReplicaForAppend, recoverAppend, recoverClose])
+      await assert.rejects(restamp(store, BLOCK, NEW_STAMP, DATA.length, new TestReplicaWriter()), /Corrupted replica/);
+    const info = await initReplicaRecovery(store, BLOCK, NEW_STAMP);
+    assert.deepEqual([info?.originalState, info?.generationStamp], ['RWR', 1001]);
+  });
+}
+
+test('an intact replica from before a restart can be appended to', async (t) => {
+  const store = await storeAfterRestart(t);
+  const writer = new TestReplicaWriter();
+  await openReplicaForAppend(store, BLOCK, NEW_STAMP, DATA.length, writer);
+  await writer.finish();
+  assert.equal(store.view(BLOCK.blockId)?.generationStamp, NEW_STAMP);
+});
