@@ -130,6 +130,16 @@ test('hflush reports a new block to the namenode once, and hsync with updateLeng
   );
 });
 
+test('hsync syncs a block that is exactly full, also after an hflush', async () => {
+  const client = (await start(1)).client();
+  const out = await client.create('/a', { blockSizeBytes: 4096 });
+  await out.write(someBytes(4096));
+  await out.hflush();
+  await out.hsync();
+  assert.equal(cluster!.node('dn1').synced.size, 1);
+  await out.close();
+});
+
 test('after hsync with endBlock a new block begins, and blocks of different lengths are read correctly', async () => {
   const client = (await start(1)).client();
   const bytes = someBytes(3000);

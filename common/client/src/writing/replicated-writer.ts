@@ -40,14 +40,12 @@ export class ReplicatedWriter implements BlockWriter {
 
   async write(bytes: Uint8Array): Promise<void> {
     for (let at = 0; at < bytes.length; ) {
+      if (this.isBlockFull) await this.endBlock();
       this.current ??= this.nextPacket();
       const taken = this.current.fill(bytes, at);
       at += taken;
       this.bytesInBlock += taken;
-      if (this.current.isFull) {
-        await this.sendCurrent();
-        if (this.bytesInBlock === this.options.blockSizeBytes) await this.endBlock();
-      }
+      if (this.current.isFull) await this.sendCurrent();
     }
   }
 
@@ -70,6 +68,11 @@ export class ReplicatedWriter implements BlockWriter {
     this.streamer.close();
   }
 
+  /** A full block stays open, so that an hsync still reaches it. Hadoop's client ends it at once, and then syncs nothing. */
+  private get isBlockFull(): boolean {
+    return this.bytesInBlock === this.options.blockSizeBytes;
+  }
+
   /** True when the current packet has bytes that were not sent by a flush. */
   private get hasUnflushedBytes(): boolean {
     return this.current !== undefined && this.current.endInBlock > this.flushedInBlock;
@@ -78,7 +81,7 @@ export class ReplicatedWriter implements BlockWriter {
   async flush(sync: boolean, { updateLength = false, endBlock = false, signal }: SyncOptions): Promise<void> {
     const hasUnflushed = this.hasUnflushedBytes;
     this.syncsBlocks ||= sync;
-    if (endBlock && this.bytesInBlock > 0) {
+    if ((endBlock && this.bytesInBlock > 0) || (sync && this.isBlockFull)) {
       if (hasUnflushed) await this.sendCurrent();
       await this.endBlock();
     } else if (hasUnflushed || (sync && this.bytesInBlock > 0)) {

@@ -271,7 +271,7 @@ export class DataPathClient {
       } else if (step !== 'idle' && !file.isStriped) {
         await this.timed(file, step, stream[step]());
         // The first hsync covers only the current block. All later blocks are synced when they end.
-        file.syncsBlocks ||= step === 'hsync' && isSyncedSoFar && file.bytes.length < firstBlockAt + plan.blockBytes;
+        file.syncsBlocks ||= step === 'hsync' && isSyncedSoFar && file.bytes.length <= firstBlockAt + plan.blockBytes;
         ledger.flushed(file, step === 'hsync');
       }
     }
