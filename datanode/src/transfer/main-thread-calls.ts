@@ -30,7 +30,7 @@ export interface MainThreadReplicaCalls {
   recoverClose(block: Block, newStamp: GenerationStamp, expectedBytes: number): Promise<void>;
   openFailed(block: Block, error: Error): void;
   readFailed(block: Block, view: SerializableReplicaView, error: Error): void;
-  /** Marks a replica as suspect after a client has reported a checksum error. */
+  /** Has a replica scanned before others, for example after a client has reported a checksum error. */
   suspect(block: Block, volume: number): void;
 }
 

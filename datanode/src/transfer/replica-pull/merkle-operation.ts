@@ -70,7 +70,11 @@ async function readNodes(
       throw new Error(`the replica of ${formatBlock(block)} has another state, stamp or length`);
     }
     const digest = await main.call('digestOf', block);
-    if (digest === null) throw new Error(`the digest of ${formatBlock(block)} is not known yet`);
+    if (digest === null) {
+      // The scan records the digest. This may be the only source of a repair, which must not wait for the regular scan.
+      main.notify('suspect', block, view.volume);
+      throw new Error(`the digest of ${formatBlock(block)} is not known yet`);
+    }
     const tree = merkleTree(async (first, count) => {
       const offset = first * checksumBytesPerChunk(format);
       const length = Math.min(

@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { BlockOpResponseProto, OpRfsMerkleNodesProto, Status, StorageTypeProto } from '@rfs/protocol/messages';
 import { Op } from '@rfs/protocol/transfer';
 import { compressTestReplica } from '../../compress-dedup/rewrites.fixture.js';
-import { invalidateReplica, isPinned, pinReplica } from '../../store/index.js';
+import { formatBlock, invalidateReplica, isPinned, pinReplica } from '../../store/index.js';
 import { makeTestBlock, readTestReplicaContent, seededBytes, storeTestReplica } from '../../store/store.fixture.js';
 import { ReplicaPullDispatcher } from '../../workers/index.js';
 import { TEST_BLOCK_KEYS, type TestSecuritySettings } from '../access.fixture.js';
@@ -163,4 +163,12 @@ test('ranges of sources that differ are not kept, and a replica with another dig
   assert.deepEqual([await pull(), target.store.view(BLOCK.blockId)], [['failed', DATA.length], null]);
   await storeTestReplica(target.store, BLOCK, other);
   assert.deepEqual(await pull(), ['failed', 0]);
+});
+
+test('a source without a digest refuses the pull, and has its replica scanned early', async (t) => {
+  const { sources, pull } = await start(t, 2);
+  const { store, suspects } = sources[0]!;
+  t.mock.method(store.view(BLOCK.blockId)!.volume.catalog, 'find', async () => null);
+  assert.deepEqual(await pull(), ['failed', 0]);
+  assert.deepEqual(suspects, [formatBlock(BLOCK)]);
 });
