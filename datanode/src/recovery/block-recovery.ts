@@ -91,7 +91,7 @@ export async function recoverBlock(command: RecoveringBlockProto, options: Recov
 
 /** The replicas that can take part. Throws if they do not allow a decision. */
 function usable(
-  { replicas, failed, hasEmptyRbw }: RecoveryCandidates,
+  { replicas, failed, stale, hasEmptyRbw }: RecoveryCandidates,
   { block: { locs }, rfsUnregistered = 0 }: RecoveringBlockProto,
   block: Block,
 ): RecoveryCandidate[] {
@@ -102,7 +102,8 @@ function usable(
       `Found ${replicas.length} replica(s) for block ${formatBlock(block)} but none is in RWR or better state.`,
     );
   }
-  const absent = failed + rfsUnregistered;
+  // Stale replicas are not awaited. They only prevent the deletion of a block of which nothing else is left.
+  const absent = failed + rfsUnregistered - (candidates.length > 0 ? stale : 0);
   if (absent > 0 && !hasEmptyRbw && !isCertain(candidates)) {
     // The unresponsive datanodes may have more data. The namenode will try again, without datanodes that are dead.
     throw new Error(

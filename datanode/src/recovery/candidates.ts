@@ -1,6 +1,7 @@
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { hasSubcode } from '@rfs/protocol/exceptions';
 import type {
   CommitBlockSynchronizationRequestProto,
   DatanodeIDProto,
@@ -34,8 +35,10 @@ export interface RecoveryCandidate {
 export interface RecoveryCandidates {
   /** The replicas that are neither stale nor empty. */
   readonly replicas: readonly RecoveryCandidate[];
-  /** The number of datanodes that did not respond. */
+  /** The number of datanodes that did not respond, or refused. */
   readonly failed: number;
+  /** How many of these refused because their replica is stale. They will refuse every later attempt too. */
+  readonly stale: number;
   /**
    * True if a replica was still being written, and is empty. Its datanode has not restarted, so its pipeline has
    * acknowledged nothing. A missing replica proves less, because it may have been lost with a disk or the power.
@@ -59,11 +62,13 @@ export async function withRecoveryCandidates(
   /** By position in `members`. */
   const found: (RecoveryCandidate | undefined)[] = [];
   let failed = 0;
+  let stale = 0;
   const soFar = (): RecoveryCandidates => {
     const current = found.filter((each) => each !== undefined);
     return {
       replicas: current.filter(({ info }) => info.lengthBytes > 0),
       failed: failed + pending.size,
+      stale,
       hasEmptyRbw:
         members.every(({ command }) => !command.block.b.numBytes) &&
         current.some(({ info }) => info.lengthBytes === 0 && info.originalState === 'RBW'),
@@ -82,6 +87,7 @@ export async function withRecoveryCandidates(
         log.info('a newer recovery is already running', { block: formatBlock(block), recoveryId: command.newGenStamp });
       } else {
         failed++;
+        if (error instanceof FailureError && hasSubcode(error.failure, 'STALE_REPLICA')) stale++;
         log.warn('a datanode cannot take part in a recovery', {
           block: formatBlock(block),
           datanode: id.ipAddr,

@@ -143,6 +143,20 @@ test('a block is not deleted while a datanode that may have it does not respond'
   for (const node of nodes) await node.end();
 });
 
+test('a stale replica does not hold up a recovery, but prevents the deletion of the block', async (t) => {
+  const nodes = await cluster();
+  t.after(() => Promise.all(nodes.map((node) => node.end())));
+  const ids = nodes.map((node) => node.id);
+  for (const id of [7, 8]) await storeTestReplica(nodes[1].replicas.store, makeTestBlock(id, 1000), seededBytes(500));
+  const writer = await createTestReplica(nodes[0].replicas.store, makeTestBlock(7));
+  await writer.write(seededBytes(700), checksumsOf(TEST_CHECKSUM_FORMAT, seededBytes(700)));
+  await writer.stop();
+  await nodes[0].replicas.crash();
+  const committed = await recover(nodes[0], command(ids, 7, 1002));
+  assert.deepEqual([committed?.newLength, committed?.newTaragets], [700, [ids[0]]]);
+  await assert.rejects(recover(nodes[0], command(ids, 8, 1002)), /1 of 3 datanodes/);
+});
+
 test('an older recovery does not disturb a newer one', async () => {
   const nodes = await cluster();
   const ids = nodes.map((node) => node.id);

@@ -29,6 +29,8 @@ const SUBCODES = [
   'NOT_SENT',
   /** The header of a replica's meta file cannot be parsed. */
   'CORRUPT_META_FILE',
+  /** A replica cannot take part in a recovery, because its generation stamp is older than the block's. */
+  'STALE_REPLICA',
 ] as const;
 
 export type FailureSubcode = (typeof SUBCODES)[number];

@@ -40,7 +40,11 @@ export function initReplicaRecovery(
       throw refusalError('IOException', `getBytesOnDisk() < getVisibleLength(), ${text}`);
     }
     if (view.generationStamp < block.generationStamp) {
-      throw refusalError('IOException', `replica.getGenerationStamp() < block.getGenerationStamp(), ${text}`);
+      throw refusalError(
+        'IOException',
+        `replica.getGenerationStamp() < block.getGenerationStamp(), ${text}`,
+        'STALE_REPLICA',
+      );
     }
     if (view.generationStamp >= recoveryId) {
       throw refusalError(
@@ -68,7 +72,8 @@ export function initReplicaRecovery(
 
 /**
  * True for a finalized replica from before a restart that is damaged, or whose length the namenode does not confirm. A
- * pipeline finalizes its replicas without a sync, so this one may have less than the others, and must not decide the recovery alone.
+ * pipeline finalizes its replicas without a sync, so this one may have less than the others, and must not decide the
+ * recovery alone.
  */
 async function mayHaveLostBytes(locked: LockedBlock, view: ReplicaView, block: Block): Promise<boolean> {
   if (view.generationStamp === block.generationStamp && view.lengthBytes !== block.lengthBytes)
