@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { isStripedId } from '@rfs/protocol/erasure-coding';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
 import { copyFile, withOpenFile } from '../compress-dedup/data-file.js';
@@ -25,7 +26,7 @@ export interface ReplicaRecoveryInfo {
 
 /**
  * Stops the writer of a replica and reserves the replica for the recovery `recoveryId`. Returns null when there is no
- * replica (FsDatasetImpl.initReplicaRecoveryImpl).
+ * replica (FsDatasetImpl.initReplicaRecoveryImpl), and for a torn internal block, from which no stripe could be decoded.
  */
 export function initReplicaRecovery(
   store: ReplicaStore,
@@ -54,6 +55,7 @@ export function initReplicaRecovery(
     }
     const open = store.openReplica(block.blockId) ?? replicaToReopen(view);
     const isDoubtful = open.contentState === 'FINALIZED' && (await mayHaveLostBytes(locked, view, block));
+    if (isDoubtful && isStripedId(block.blockId)) return null;
     requireHealthyVolume(view.volume);
     if (open.state === 'RUR' && open.recoveryId >= recoveryId) {
       throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
@@ -73,11 +75,11 @@ export function initReplicaRecovery(
 /**
  * True for a finalized replica from before a restart that is damaged, or whose length the namenode does not confirm. A
  * pipeline finalizes its replicas without a sync, so this one may have less than the others, and must not decide the
- * recovery alone.
+ * recovery alone. The length of an internal block needs no confirmation, because no stripe was promised to its writer.
  */
 async function mayHaveLostBytes(locked: LockedBlock, view: ReplicaView, block: Block): Promise<boolean> {
-  if (view.generationStamp === block.generationStamp && view.lengthBytes !== block.lengthBytes)
-    return isFromBeforeRestart(locked.store, view);
+  const isUnconfirmed = view.generationStamp === block.generationStamp && view.lengthBytes !== block.lengthBytes;
+  if (isUnconfirmed && !isStripedId(block.blockId)) return isFromBeforeRestart(locked.store, view);
   return (await findDamageFromRestart(locked, view)) !== undefined;
 }
 

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { META_HEADER_BYTES } from '../disk/meta-header.js';
 import {
@@ -27,12 +28,12 @@ const LOSSES: Readonly<Record<string, Loss>> = {
   'the header of its checksums': ({ meta }) => fs.truncateSync(meta, 0),
 };
 
-async function storeAfterRestart(t: TestContext, lose?: Loss) {
+async function storeAfterRestart(t: TestContext, lose?: Loss, block = BLOCK) {
   const fixture = await new ReplicaStoreFixture(1).start();
   t.after(() => fixture.end());
   const { store } = fixture;
-  await storeTestReplica(store, BLOCK, DATA);
-  const paths = await store.pathsOf(store.requireExact(BLOCK));
+  await storeTestReplica(store, block, DATA);
+  const paths = await store.pathsOf(store.requireExact(block));
   lose?.(paths);
   const beforeStart = new Date(store.openedMs - 5000);
   fs.utimesSync(paths.data, beforeStart, beforeStart);
@@ -55,4 +56,13 @@ test('an intact replica from before a restart can be appended to', async (t) => 
   await openReplicaForAppend(store, BLOCK, NEW_STAMP, DATA.length, writer);
   await writer.finish();
   assert.equal(store.view(BLOCK.blockId)?.generationStamp, NEW_STAMP);
+});
+
+test('an internal block from before a restart takes part in a recovery only if it is intact', async (t) => {
+  const block = { ...BLOCK, blockId: blockGroupId(1) };
+  for (const lose of [undefined, ...Object.values(LOSSES)]) {
+    const store = await storeAfterRestart(t, lose, block);
+    const info = await initReplicaRecovery(store, { ...block, lengthBytes: 0 }, NEW_STAMP);
+    assert.equal(info?.lengthBytes, lose === undefined ? DATA.length : undefined);
+  }
 });
