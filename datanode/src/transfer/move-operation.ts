@@ -56,6 +56,12 @@ export async function transferBlock(
   if (visibleBytes === undefined || view.state === 'RUR') {
     throw new Error(`${formatBlock(requested)} is neither a RBW nor a Finalized, r=${view.state}`);
   }
+  // The copy becomes RBW, so readers and recoveries would trust its length, although they do not trust that of its source.
+  if (visibleBytes < requested.lengthBytes) {
+    throw new Error(
+      `${formatBlock(requested)} has only ${visibleBytes} of ${requested.lengthBytes} acknowledged bytes`,
+    );
+  }
   connection.idleLimitMs = service.settings.writeTimeoutMs;
   if (request.targets.length > 0) {
     counters.add('copies', 1);

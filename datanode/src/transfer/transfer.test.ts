@@ -281,10 +281,15 @@ test('when a client says that a replica is damaged, it is checked before it is r
 });
 
 /** Asks for a copy as a client does that adds a datanode to its pipeline. */
-async function transfer(from: TransferTestDatanode, to: TransferTestDatanode, id: number): Promise<Status> {
+async function transfer(
+  from: TransferTestDatanode,
+  to: TransferTestDatanode,
+  id: number,
+  ackedBytes = 0,
+): Promise<Status> {
   const connection = await DataConnection.connect(client, '127.0.0.1', from.port, 60_000);
   connection.sendOp(Op.TRANSFER_BLOCK, OpTransferBlockProto, {
-    header: { baseHeader: { block: blockToProto(testBlock(id)) }, clientName: 'client' },
+    header: { baseHeader: { block: blockToProto(testBlock(id, 1001, ackedBytes)) }, clientName: 'client' },
     targets: [to.info],
     targetStorageTypes: [StorageTypeProto.DISK],
     targetStorageIds: [],
@@ -299,7 +304,9 @@ test('a client can copy a replica that is being written to a new datanode of its
   const writer = await TestBlockWriter.open(client, [from.info], testBlock(10));
   await writer.send(data.subarray(0, 70_001), 65_024);
   writer.connection.destroy();
-  assert.equal(await transfer(from, to, 10), Status.SUCCESS);
+  await assert.rejects(transfer(from, to, 10, 70_002), ConnectionLost, 'the source lacks an acknowledged byte');
+  assert.equal(to.store.view(10 as BlockId), null);
+  assert.equal(await transfer(from, to, 10, 70_001), Status.SUCCESS);
   const copy = to.store.view(10 as BlockId)!;
   assert.deepEqual([copy.state, copy.visibleBytes], ['RBW', 70_001]);
   const again = await TestBlockWriter.open(client, [from.info, to.info], testBlock(10), {
