@@ -4,13 +4,7 @@ import { type TestContext, test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../store/index.js';
 import { readTestReplicaContent, storeTestReplica } from '../store/store.fixture.js';
-import {
-  replicaDataPathOnNode,
-  TestBlockWriter,
-  testBlock,
-  testClientContext,
-  testData,
-} from '../transfer/client.fixture.js';
+import { TestBlockWriter, testBlock, testClientContext, testData } from '../transfer/client.fixture.js';
 import { TransferTestDatanode } from '../transfer/node.fixture.js';
 
 const DATA = testData(100_001);
@@ -65,7 +59,8 @@ test('the locks and the jobs of a lost worker end when its thread has ended', as
   await storeTestReplica(store, BLOCK, DATA);
   await node.service.main.call('lock', BLOCK.blockId);
   const next = store.serialized(BLOCK.blockId, async () => 'ran');
-  const job = store.runJob('digest', { path: replicaDataPathOnNode(node, 1), lengthBytes: DATA.length });
+  const paths = await store.pathsOf(store.requireExact(BLOCK));
+  const job = store.runJob('verify', { paths, lengthBytes: DATA.length, recorded: null });
   node.hang();
   assert.deepEqual([await isBlocked(next), await isBlocked(job)], [true, true]);
   node.exit();

@@ -15,7 +15,7 @@ export class DigestQueue {
   private running: Promise<void> | null = null;
   private readonly stopped = new AbortController();
 
-  /** @param failed called when the replica could not be read */
+  /** @param failed called when the replica could not be read, or does not match its checksums */
   constructor(store: ReplicaStore, failed: (block: Block, error: Error) => void) {
     this.store = store;
     this.failed = failed;
@@ -55,15 +55,17 @@ export class DigestQueue {
   private async digestBlock(block: Block): Promise<void> {
     const view = this.current(block);
     if (view === null) return;
-    const { data: path } = this.store.pathsAt(view.volume, view.blockId, view.generationStamp);
-    const digest = await this.store.runJob(
-      'digest',
-      { path, lengthBytes: view.lengthBytes },
+    const paths = this.store.pathsAt(view.volume, view.blockId, view.generationStamp);
+    const verdict = await this.store.runJob(
+      'verify',
+      { paths, lengthBytes: view.lengthBytes, recorded: null },
       { signal: this.stopped.signal },
     );
+    // A digest of damaged data would contradict those of the good replicas, and so prevent the repair.
+    if (verdict.kind === 'damaged') throw new Error(verdict.detail);
     await this.store.serialized(block.blockId, async (locked) => {
       const now = this.current(block);
-      if (now !== null) await recordDigest(locked, now, digest);
+      if (now !== null) await recordDigest(locked, now, verdict.digest);
     });
   }
 

@@ -1,6 +1,5 @@
 import { copyReplicaContent } from '../compress-dedup/data-file.js';
 import type { FileSystem } from '../disk/file-system.js';
-import { computeReplicaDigest } from './digest.js';
 import type { JobThrottle } from './job-throttle.js';
 import { areDataFilesEqual, transcodeDataFile } from './rewrite.js';
 import { copyVerified, verifyReplicaFiles } from './verify.js';
@@ -12,7 +11,6 @@ import { copyVerified, verifyReplicaFiles } from './verify.js';
 const JOBS = {
   verify: verifyReplicaFiles,
   verifyForClient: verifyReplicaFiles,
-  digest: computeReplicaDigest,
   copyVerified,
   copyContent: copyReplicaContent,
   recode: transcodeDataFile,
