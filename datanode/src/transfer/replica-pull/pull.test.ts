@@ -172,3 +172,9 @@ test('a source without a digest refuses the pull, and has its replica scanned ea
   assert.deepEqual(await pull(), ['failed', 0]);
   assert.deepEqual(suspects, [formatBlock(BLOCK)]);
 });
+
+test('a shortened replica is repaired, although it has the digest of its remainder', async (t) => {
+  const { target, pull } = await start(t, 2);
+  await storeTestReplica(target.store, BLOCK, DATA.subarray(0, 1024));
+  assert.deepEqual(await pull(), ['verified', DATA.length - 1024]);
+});

@@ -76,7 +76,8 @@ export class ReplicaPull implements PipelineReplicaWriter {
       if (format === null) throw new Error(`unknown checksum type ${checksum.type}`);
       const present = await main.call('view', block);
       const hasSameStamp = present?.generationStamp === block.generationStamp;
-      if (hasSameStamp) await this.checkOwnDigest(digest);
+      // A replica that a power loss has shortened may have the digest of its remainder.
+      if (hasSameStamp && present.lengthBytes >= block.lengthBytes) await this.checkOwnDigest(digest);
       const pieces = await this.compare(old, format);
       const kind = hasSameStamp ? 'createRepair' : 'createTemporary';
       const copy = await writes.open(
