@@ -1,5 +1,5 @@
 import { findNamedDatanodes } from '../blocks/index.js';
-import { type CallDeclarations, checkAllStoragesReported, type FsckRepairDeps } from '../clients/index.js';
+import { type CallDeclarations, checkAllLossesKnown, type FsckRepairDeps } from '../clients/index.js';
 import { CommandKind, checkSuperuser, MAX_STORAGES_PER_COMMAND } from '../namespace/index.js';
 import { CommandReplySink, type Proposer } from '../runtime/index.js';
 
@@ -16,7 +16,7 @@ export const lostStorageCalls = {
     target: 'ROOT',
     audit: 'NONE',
     handler: (deps, _request, _context, _caller, sink) => {
-      const refusal = checkAllStoragesReported(deps);
+      const refusal = checkAllLossesKnown(deps);
       if (refusal === undefined) sink.reply({});
       else sink.fail(refusal);
     },

@@ -384,6 +384,11 @@ export class BlockManager {
     return this.hasCheckedAllBlocks && !this.parts.sweeper.active;
   }
 
+  /** True while a block without any replica does not count as missing yet. That lasts for a few heartbeats after its completion. */
+  get awaitsFirstReplicas(): boolean {
+    return this.parts.redundancy.unreported.size > 0;
+  }
+
   /** True when this node leads and the startup safe mode has ended (isPopulatingReplQueues). */
   get isPopulatingQueues(): boolean {
     return this.status.populating && !this.safeMode.startup;

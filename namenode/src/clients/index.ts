@@ -31,7 +31,12 @@ export type { KeyProvider } from './encryption/key-provider.js';
 export { ChangeFeedReader } from './events/event-reader.js';
 export { ChangeFeedPageCache } from './events/page-cache.js';
 export { createPathRedactingSink, withHostInSafeModeErrors } from './failure-messages.js';
-export { checkAllReplicasReported, checkAllStoragesReported, type FsckRepairDeps } from './fsck-repair-checks.js';
+export {
+  checkAllLossesKnown,
+  checkAllReplicasReported,
+  checkAllStoragesReported,
+  type FsckRepairDeps,
+} from './fsck-repair-checks.js';
 export { callInternally, type InternalClient, internalCallContext } from './internal-call.js';
 export { LeaseManager, NAMENODE_LEASE_HOLDER } from './leases/lease-manager.js';
 export { type LeaseLimits, LeaseTable } from './leases/lease-table.js';

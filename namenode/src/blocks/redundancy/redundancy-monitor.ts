@@ -57,6 +57,8 @@ export class RedundancyMonitor {
    * report first. Also those whose first replica is about to be reported.
    */
   readonly postponed = new BlockSlotSet();
+  /** The complete blocks without a replica that do not count as missing yet, because a report may be in flight. */
+  readonly unreported = new BlockSlotSet();
   /**
    * The next slot of the scan that checks every block when this node starts or stops maintaining redundancy, and when
    * racks change; infinite when no such scan is running.
@@ -183,7 +185,9 @@ export class RedundancyMonitor {
     const corruptWaits = corrupt > 0 && !pulls.mayRepair(slot) && surplus.deleteCorrupt(slot, counts);
     this.tolerance.countBlock(slot);
     if (live >= expected && corrupt === 0) history.forget(map.idOf(slot));
-    return excessWaits || corruptWaits || (live + outOfService === 0 && !repairs.isMissing(slot));
+    const isUnreported = live + outOfService === 0 && !repairs.isMissing(slot);
+    this.unreported.set(slot, isUnreported);
+    return excessWaits || corruptWaits || isUnreported;
   }
 
   private checkGroup(slot: number, move: BalancerMove | undefined): boolean {
@@ -231,6 +235,7 @@ export class RedundancyMonitor {
   private untrack(slot: number): void {
     const { repairs } = this.deps;
     repairs.untrack(slot);
+    this.unreported.set(slot, false);
     this.rackDependent.set(slot, false);
     this.tolerance.forget(slot);
   }
