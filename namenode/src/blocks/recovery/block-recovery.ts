@@ -240,7 +240,7 @@ export class BlockRecovery {
     const construction = map.open.get(slot);
     if (construction === undefined) return lengthBytes >= map.lengthOf(slot);
     if (expectedLocationsOf(this.deps, construction).unregistered > 0) return false;
-    return this.locations(slot, construction).every((storage) => {
+    return this.toQuery(slot, construction).every(({ storage }) => {
       if (storage.datanode.uuid === datanodeUuid) return true;
       const other = construction.of(storage, 0);
       if (other?.stamp !== stamp || other.lengthBytes > lengthBytes) return false;

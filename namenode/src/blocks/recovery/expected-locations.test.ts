@@ -100,3 +100,12 @@ test('a recovery queries a datanode whose storage was replaced, instead of waiti
   );
   assert.deepEqual(expectedLocations(cluster), { awaited: [], dead: [] });
 });
+
+test('a datanode whose expected storage is gone may have the longest replica on another storage', () => {
+  const cluster = writtenTo(0);
+  const expected = [0, 1].map((i) => ({ datanodeUuid: testDatanodeUuid(i), storageId: `DS-replaced-${i}` }));
+  cluster.blocks.events.blockReopened(B, STAMP, 0, expected);
+  assert.equal(isLongest(cluster, 700), false);
+  cluster.received(B, STAMP, 700, 1);
+  assert.equal(isLongest(cluster, 700), true);
+});
