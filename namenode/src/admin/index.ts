@@ -16,7 +16,7 @@ export {
   type TimelineEvent,
   timelineSubjectOf,
 } from './activity/timeline.js';
-export { mergeTopCallsReports, type TopCallsReport } from './activity/top-calls.js';
+export { mergeTopCallsReports, sampleWeightOf, type TopCalls, type TopCallsReport } from './activity/top-calls.js';
 export { BalancerBlocksService } from './balancer-blocks.js';
 export type { BlockProblemCause } from './block-problem-causes.js';
 export { clusterCalls } from './cluster-calls.js';

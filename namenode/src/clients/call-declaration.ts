@@ -1,4 +1,4 @@
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import type { CallContext, ClientMethod, ReplySink, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import {
   type Caller,
@@ -27,6 +27,11 @@ export interface CallTraits<Request = unknown, Response = unknown> {
 
 /** The declaration of a method. `routing/calls.ts` has the table of all. */
 export interface CallDeclaration<M extends ClientMethod, Deps> extends CallTraits<RequestOf<M>, ResponseOf<M>> {
+  /**
+   * Lets worker threads serve the call too. It must be a `COORDINATED` or `LOCATIONS` read of `frequentReadCalls`,
+   * whose handler responds before it returns. If it needs locations, a worker runs it twice: first only to learn the blocks.
+   */
+  readonly onWorkers?: { readonly needsLocations: (request: RequestOf<M>) => boolean };
   readonly handler: CallHandler<M, Deps>;
 }
 
@@ -105,8 +110,21 @@ export function attributeChangeCallTraits(
 }
 
 /** The tree in which a path must be read: the live tree, or that of a snapshot. */
-export function liveOrSnapshotTreeFor({ machine }: { readonly machine: StateMachine }, path: string): InodeTree {
+export function liveOrSnapshotTreeFor(
+  { machine }: { readonly machine: Pick<StateMachine, 'tree'> },
+  path: string,
+): InodeTree {
   return liveOrSnapshotTreeAt(machine.tree, path);
+}
+
+/** Responds with the result of a read, or with its refusal. */
+export function replyWith<Found, Response>(
+  sink: ReplySink<Response>,
+  found: Found | Failure,
+  respond: (found: Found) => Response,
+): void {
+  if (isFailure(found)) sink.fail(found);
+  else sink.reply(respond(found));
 }
 
 /**

@@ -7,6 +7,7 @@ import { encryptionZoneCalls } from './encryption/calls.js';
 import { ecConversionCalls } from './erasure-coding/conversion.js';
 import { erasureCodingCalls } from './erasure-coding/policies.js';
 import { inotifyCalls } from './events/calls.js';
+import { frequentReadCalls } from './frequent-reads.js';
 import { namespaceChangeCalls } from './namespace-change-calls.js';
 import { readOnlyCalls } from './reads.js';
 import { clientSessionCalls } from './session.js';
@@ -31,6 +32,7 @@ export const clientCalls = {
   ...ecConversionCalls,
   ...erasureCodingCalls,
   ...inotifyCalls,
+  ...frequentReadCalls,
   ...readOnlyCalls,
   ...clientSessionCalls,
   ...directorySnapshotCalls,

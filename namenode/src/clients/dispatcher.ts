@@ -94,7 +94,7 @@ export class ClientCallDispatcher {
 const RANGER_NAMES: { readonly [M in ClientMethod]?: string } = { rename2: 'rename', rfsAdoptReplicas: 'recoverLease' };
 
 /** A call as Ranger's audit records describe it. */
-function gatedCallOf(
+export function gatedCallOf(
   method: ClientMethod,
   { audit, target }: CallTraits,
   request: unknown,

@@ -1,12 +1,13 @@
 // ClientProtocol: the handlers of calls about files, one file or directory for each subject.
 
-export { AccessTimeUpdater, type SendAccessTimes } from './attributes/access-times.js';
-export { AuditLog } from './audit/audit-log.js';
+export { AccessTimeUpdater, isAccessTimeDue, type SendAccessTimes } from './attributes/access-times.js';
+export { AuditLog, type AuditSettings } from './audit/audit-log.js';
 export { formatUgi } from './audit/line.js';
 export { auditOnlyRefusals } from './audit/rule.js';
 export { BlockTokenIssuer, type BlockTokenSettings } from './block-tokens.js';
 export { CacheMonitor } from './cache-monitor.js';
 export {
+  type CallDeclaration,
   type CallDeclarations,
   type CallHandler,
   type CallRouteKind,
@@ -25,12 +26,14 @@ export {
   countAndAuditCall,
   createStartupSafeModeCheck,
   type DispatchedCallContext,
+  gatedCallOf,
 } from './dispatcher.js';
 export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
 export type { KeyProvider } from './encryption/key-provider.js';
 export { ChangeFeedReader } from './events/event-reader.js';
 export { ChangeFeedPageCache } from './events/page-cache.js';
 export { createPathRedactingSink, withHostInSafeModeErrors } from './failure-messages.js';
+export { type FrequentReadDeps, frequentReadCalls } from './frequent-reads.js';
 export {
   checkAllLossesKnown,
   checkAllReplicasReported,
@@ -56,6 +59,8 @@ export {
   type MonotonicToWallClockOffset,
   storageReportMessage,
 } from './proto-conversion/datanodes.js';
+export { type BlockReplicas, noReplicas, type ReplicaSource } from './proto-conversion/located-blocks.js';
+export { BlockMapLocator, type ReplicaLocator } from './replica-locator.js';
 export { checkRequestSize } from './request-size.js';
 export { SnapshotDiffService } from './snapshots/snapshot-diffs.js';
 export { checkRemovalPermission, type SubtreeRemovalDeps } from './subtree-removal-calls.js';

@@ -180,6 +180,7 @@ export {
   isWritingBlock,
   mayAccessFileBlocks,
 } from './reads/files-for-writing.js';
+export { FollowerNamespace, isRowForFollowers } from './reads/follower-namespace.js';
 export { getListing, type Listing, listEntries, resolveDirectoryForListing } from './reads/listing.js';
 export { isInMirrorTarget } from './reads/mirror-target.js';
 export { QuotaScan } from './reads/quotas.js';
@@ -228,7 +229,13 @@ export {
 export { type BlockMapLoadEntry, findSnapshotOnlyBlock } from './snapshots/snapshot-blocks.js';
 export type { Snapshot } from './snapshots/snapshot-manager.js';
 export { StoreViewAtSnapshot } from './snapshots/snapshot-rows.js';
-export { CLUSTER_IDENTITY_ENTRY_KIND, COMMAND_ENTRY_KIND, type CommittedEntry, StateMachine } from './state-machine.js';
+export {
+  CLUSTER_IDENTITY_ENTRY_KIND,
+  COMMAND_ENTRY_KIND,
+  type CommittedEntry,
+  MAX_CACHED_DIRECTORIES,
+  StateMachine,
+} from './state-machine.js';
 export { readInodePage } from './subtree-transfer/inode-pages.js';
 export { federationWideAttributes, inodeIdOfTransferRecord } from './subtree-transfer/inode-records.js';
 export {

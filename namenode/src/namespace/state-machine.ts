@@ -32,7 +32,7 @@ import { type ClusterIdentityRow, decodeClusterIdentityRow, type NamespaceStateR
 import { StringTable } from './rows/string-table.js';
 import { CURRENT_RELEASE_LOG_VERSIONS, FIRST_LOG_VERSION, type ReleaseLogVersions } from './rows/versions.js';
 import { type ForeignInodeReason, foreignInodeReasonOf } from './subtree-transfer/foreign-inodes.js';
-import { withRowWatchers } from './subtree-transfer/watched-writer.js';
+import { type RowWatcher, withRowWatchers } from './subtree-transfer/watched-writer.js';
 import { InodeTree } from './tree/tree.js';
 
 const CACHED_KINDS = Object.values(CommandKind).filter((kind) => commandDefinitionOf(kind).reply !== REPLY_NOT_CACHED);
@@ -49,6 +49,9 @@ const MAX_BATCH_BYTES = 16 << 20;
 const MAX_BATCH_CHANGES = 500_000;
 /** The estimated row size of a changed directory, which is written at the end of the batch. */
 const DIRECTORY_BYTES = 512;
+
+/** The number of directories that a thread keeps in memory by default. */
+export const MAX_CACHED_DIRECTORIES = 65_536;
 
 /** A committed entry of the log. */
 export interface CommittedEntry {
@@ -91,8 +94,8 @@ export class StateMachine {
   readonly hashSeed: number;
   readonly leases = new OpenFileLeaseIndex();
   readonly decisions = new BatchAccessDecisions();
-  /** Callbacks that receive the key of every row that a batch writes or deletes. */
-  readonly rowWatchers = new Set<(key: Uint8Array) => void>();
+  /** They receive every row that a batch writes or deletes. If the batch is rolled back, `reloads` increases. */
+  readonly rowWatchers = new Set<RowWatcher>();
   /**
    * Called with the user of each log entry before it is applied, and with an empty name at the end of a batch. Must not
    * change any state.
@@ -129,7 +132,7 @@ export class StateMachine {
     this.retries = new RetryCache(this.hashSeed);
     this.defectFound = options.defectFound ?? (() => undefined);
     const names = new StringTable();
-    this.tree = new InodeTree(store, names, { maxDirectories: options.maxCachedDirectories ?? 65_536 });
+    this.tree = new InodeTree(store, names, { maxDirectories: options.maxCachedDirectories ?? MAX_CACHED_DIRECTORIES });
     this.view = this.load();
     this.context = { view: this.view, release: this.release, caller: INTERNAL_CALLER, timeMs: 0, clientMachine: '' };
     this.retries.load(store, this.view.state.appliedIndex);

@@ -2,10 +2,18 @@ import { formatAddress } from '@rfs/base/address';
 import type { Config } from '@rfs/base/config';
 import { isSecure, namenodeOptions as options } from '@rfs/base/config';
 import { ownNameservice } from '@rfs/client/namenodes';
+import type { ClusterSecret } from '@rfs/protocol/rpc';
+import { blockTokenFormatOf } from '@rfs/protocol/tokens';
 import type { DeleteRetentionLimits, TrashSettings } from '../active/index.js';
 import type { BlockManagerConfig } from '../blocks/index.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
-import type { ClientCallConfig, EdekCacheSettings, LeaseLimits } from '../clients/index.js';
+import type {
+  AuditSettings,
+  BlockTokenSettings,
+  ClientCallConfig,
+  EdekCacheSettings,
+  LeaseLimits,
+} from '../clients/index.js';
 import { type FederationConfig, SUBTREE_TRANSFER_PAGE_ENTRIES } from '../federation/index.js';
 import {
   HOT_STORAGE_POLICY,
@@ -223,4 +231,25 @@ export function blockManagerConfig(config: Config, startedMs: number): BlockMana
     safeModeExtensionMs: config.get(options.safemodeExtensionMs),
     alwaysExtendsSafeMode: given.includes(options.safemodeExtensionMs.key),
   };
+}
+
+/** Undefined if block tokens are disabled. */
+export function blockTokenSettings(config: Config, secret: ClusterSecret): BlockTokenSettings | undefined {
+  if (!config.get(options.blockTokens)) return undefined;
+  const algorithm = config.get(options.dataCipherAlgorithm);
+  return {
+    deriveKey: (id) => secret.deriveKey('block token', id),
+    keyIntervalMs: config.get(options.blockKeyIntervalMs),
+    lifetimeMs: config.get(options.blockTokenLifetimeMs),
+    format: blockTokenFormatOf(config),
+    encryption: config.get(options.encryptDataTransfer) ? { algorithm } : undefined,
+  };
+}
+
+/** The settings of the audit log, which follow a reconfiguration. */
+export function auditSettings(config: Config): AuditSettings {
+  return config.live((now) => ({
+    skipped: now.get(options.auditSkipped),
+    contextLength: now.get(options.callerContextLogged) ? now.get(options.callerContextLength) : undefined,
+  }));
 }

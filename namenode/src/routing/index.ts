@@ -1,6 +1,6 @@
 // Decides where a call is served: locally, locally after waiting for a state id, or at the leader.
 
-export { type CallQueueSettings, FairCallQueue, readUserRateLimits } from './call-queue/index.js';
+export { type CallQueueSettings, type CallQueueUsage, FairCallQueue, readUserRateLimits } from './call-queue/index.js';
 export { adminCalls, allCallDeclarations, callTraitsOf, isMutatingRoute, type ScatterGatherMethod } from './calls.js';
 export { forwardedCallMessage, forwardProtocol } from './forward-protocol.js';
 export { ForwardedCallHandler } from './forwarded-calls.js';

@@ -43,14 +43,20 @@ export class LaggingFollowerRedirector {
     this.thresholdMs = thresholdMs;
   }
 
+  /** True if this follower is far behind the leader, by its probes. Asking keeps the probes going. */
+  isLagging(): boolean {
+    if (this.thresholdMs === 0) return false;
+    const nowMs = this.clock.monotonicMs();
+    if (nowMs >= this.nextProbeMs) this.probe(nowMs);
+    return this.isSlow;
+  }
+
   /** Counts a call that this follower has received from a client. Returns true if it must be refused. */
   redirects(context: CallContext): boolean {
     // A retry may have come from another slow follower. Clients without a retry count do not repeat calls.
-    if (this.thresholdMs === 0 || context.retryCount !== 0 || context.protocol !== undefined || !hasCallId(context))
+    if (context.retryCount !== 0 || context.protocol !== undefined || !hasCallId(context) || !this.isLagging())
       return false;
     const nowMs = this.clock.monotonicMs();
-    if (nowMs >= this.nextProbeMs) this.probe(nowMs);
-    if (!this.isSlow) return false;
     const { period } = this;
     const id = Buffer.from(context.clientId).toString('hex');
     const known = this.clients.get(id);

@@ -2,7 +2,7 @@ import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
-import type { ServeCall } from '../clients/index.js';
+import type { CallRouteKind, ServeCall } from '../clients/index.js';
 import type { RaftGroup, RaftMemberInfo } from '../consensus/replicator/index.js';
 import { callTraitsOf, needsLeader } from './calls.js';
 import { ReadCatchUpQueue } from './catch-up-queue.js';
@@ -90,6 +90,10 @@ const REDIRECTION = failure(
   'This namenode has a slow connection to the active namenode. Use another namenode, or repeat the call to be served here',
   'SLOW_FOLLOWER',
 );
+const NOT_HERE = failure('StandbyException', 'This namenode cannot serve the read from its own state now');
+
+/** See `CallRouter.admitWorkerRead`. */
+class WorkerRead extends RoutedCall {}
 
 /**
  * Every namenode accepts every call. The call is served locally if this node may serve it. Otherwise it is forwarded to
@@ -178,24 +182,30 @@ export class CallRouter implements CallRerouter {
       return;
     }
     const forwarded = context.receivingNamenode !== undefined;
-    const leads = group.leading;
-    if (!leads && !forwarded && route !== 'ANYWHERE' && this.slowFollower.redirects(context)) {
+    if (!group.leading && !forwarded && route !== 'ANYWHERE' && this.slowFollower.redirects(context)) {
       counts.redirected++;
       sink.fail(REDIRECTION);
       return;
     }
-    if (!needsLeader(route)) {
-      const newEnough = leads
-        ? group.current
-        : !this.mayBeStale && !forwarded && route === 'COORDINATED' && this.hasApplied(context.stateId);
-      if (newEnough || route === 'ANYWHERE') {
-        counts.readsServed++;
-        serve(method, request, context, sink);
-        return;
-      }
+    if (route === 'ANYWHERE' || (!needsLeader(route) && this.isNewEnough(route, context))) {
+      counts.readsServed++;
+      serve(method, request, context, sink);
+      return;
     }
     const Kind = sink.replyBytes === undefined ? RoutedCall : RoutedEncodedResponseCall;
     this.route(new Kind(method, request, context, route, serve, sink, this), context.receivedMs);
+  }
+
+  /**
+   * Like `admit`, for a coordinated read whose request is on a worker thread. It is neither forwarded nor held: `sink`
+   * gets a failure instead, and the worker then relays the call.
+   */
+  admitWorkerRead(method: ClientMethod, context: CallContext, sink: ReplySink<unknown>, serve: ServeCall): void {
+    if (!this.group.leading && this.slowFollower.isLagging()) sink.fail(NOT_HERE);
+    else if (this.isSoleLeader || this.isNewEnough('COORDINATED', context)) {
+      this.counts.readsServed++;
+      serve(method, undefined, context, sink);
+    } else this.route(new WorkerRead(method, undefined, context, 'COORDINATED', serve, sink, this));
   }
 
   /** Called after log entries were applied. */
@@ -265,6 +275,12 @@ export class CallRouter implements CallRerouter {
     else this.waitToApply(call);
   }
 
+  /** True if a read may be served from the present state without a wait. */
+  private isNewEnough(route: CallRouteKind, { receivingNamenode, stateId }: CallContext): boolean {
+    if (this.group.leading) return this.group.current;
+    return !this.mayBeStale && receivingNamenode === undefined && route === 'COORDINATED' && this.hasApplied(stateId);
+  }
+
   /** True if the client has sent a state id, and comparing it with the applied index suffices for a consistent read. */
   private hasStateId(call: RoutedCall): boolean {
     return !this.mayBeStale && call.route !== 'NEWEST' && call.context.stateId !== NO_STATE_ID;
@@ -316,6 +332,7 @@ export class CallRouter implements CallRerouter {
     const { leader, self } = this.group;
     if (leader === undefined || leader.id === self) this.hold(call);
     else if (call.forwarded) this.failOver(call);
+    else if (call instanceof WorkerRead) call.refuse(NOT_HERE);
     else this.forward(call, leader);
   }
 
@@ -365,6 +382,10 @@ export class CallRouter implements CallRerouter {
   }
 
   private hold(call: RoutedCall): void {
+    if (call instanceof WorkerRead) {
+      call.refuse(NOT_HERE);
+      return;
+    }
     const { clock, limits } = this.deps;
     const nowMs = clock.monotonicMs();
     if (call.heldUntilMs === 0) {

@@ -1,4 +1,5 @@
 export { createLmdbStore } from './create-store.js';
+export { FollowerStore, type StoreViews } from './follower-store.js';
 export {
   addToStoreDigest,
   computeStoreDigest,
@@ -24,6 +25,7 @@ export {
   LMDB_FILE,
   openLmdbStore,
   openLmdbView,
+  openLmdbViews,
   type ReplaceableLmdbStore,
   removeLmdbStore,
 } from './lmdb.js';

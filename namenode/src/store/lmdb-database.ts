@@ -165,7 +165,8 @@ export function openLmdbDatabase(directory: string): LmdbNativeDatabase {
     noMemInit: true,
     cache: false,
     maxDbs: 1,
-    maxReaders: 64,
+    // Each RPC worker needs up to three.
+    maxReaders: 256,
     mapSize: MAP_BYTES,
   } as Parameters<typeof open>[0]) as unknown as LmdbNativeDatabase;
   // LMDB would let child processes inherit this descriptor, such as the process that runs a user's SQL.

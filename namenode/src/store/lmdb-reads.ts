@@ -93,18 +93,6 @@ export class LmdbReader implements StoreEngineReader {
     const [start, direction] = reverse ? [to, -1] : [from, 1];
     const buffered = new SortedWriteBufferRows(this.buffer, from, to, reverse);
     let isFirst = true;
-    let shouldContinue = true;
-    /** Visits the buffered rows up to `key`. Returns true if one of them replaces the row on disk. */
-    const visitBuffered = (key: Uint8Array | undefined): boolean => {
-      for (let row = buffered.next; shouldContinue && row !== undefined; row = buffered.next) {
-        const order = key === undefined ? -1 : Buffer.compare(row.key, key) * direction;
-        if (order > 0) break;
-        buffered.pass();
-        shouldContinue = row.value === null || visit(row.key, row.value);
-        if (order === 0) return true;
-      }
-      return false;
-    };
     const confirmStart = (order: number): void => {
       isFirst = false;
       if (skipsDamage || order === 0) return;
@@ -119,11 +107,10 @@ export class LmdbReader implements StoreEngineReader {
         if (reverse && order === 0) return true;
       }
       if (reverse ? compareKey(key, 0, key.length, from) < 0 : compareKey(key, 0, key.length, to) >= 0) return false;
-      if (!visitBuffered(key) && shouldContinue) shouldContinue = visit(key, value);
-      return shouldContinue;
+      return buffered.merge(key, value, visit);
     });
     if (isFirst) confirmStart(1);
-    visitBuffered(undefined);
+    buffered.finish(visit);
   }
 
   /** Verifies the nearest row on disk at `key` or in one direction from it. Returns true if that row has the key. */

@@ -5,6 +5,7 @@ import type { DiskSpace } from '@rfs/base/disk';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { LocalStore, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
+import type { StoreViews } from './follower-store.js';
 import { VerifiedStore, verifiedStoreSnapshot } from './integrity/verified-store.js';
 import { type LmdbNativeDatabase, type LmdbSpace, lmdbSpaceOf, openLmdbDatabase } from './lmdb-database.js';
 import { LmdbReader } from './lmdb-reads.js';
@@ -40,8 +41,21 @@ export function openLmdbStore(directory: string, flushOptions?: WriteBufferFlush
  * store.
  */
 export function openLmdbView(directory: string): StoreSnapshot | undefined {
+  return openLmdbViews(directory)?.open();
+}
+
+/** Like `openLmdbView`, for a thread that opens one view after another. */
+export function openLmdbViews(directory: string): StoreViews | undefined {
   if (!existsSync(join(directory, LMDB_FILE))) return undefined;
-  return verifiedStoreSnapshot(new LmdbSnapshot(openLmdbDatabase(directory), new WriteBuffer(), new Set()));
+  const database = openLmdbDatabase(directory);
+  const noRows = new WriteBuffer();
+  return {
+    open: () => {
+      database.resetReadTxn();
+      return verifiedStoreSnapshot(new LmdbSnapshot(database, noRows, new Set()));
+    },
+    close: () => void database.close(),
+  };
 }
 
 /** Deletes a store that is not open and will not be opened again. A missing store is not an error. */

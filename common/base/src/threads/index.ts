@@ -4,4 +4,5 @@ export { type ChildThreadOrProcess, serveParent, startProcess, startThread } fro
 export type { ErrorClassesByName } from './errors.js';
 export { WorkerPool, type WorkerPoolOptions } from './pool.js';
 export type { PoolWorker } from './pool-worker.js';
+export { RecordChannel, type RecordChannelDeps } from './records.js';
 export { type HandedOffConnection, runWorker, type WorkerContext, type WorkerService } from './worker.js';

@@ -1,12 +1,11 @@
 import { createServer, type Socket } from 'node:net';
 import type { ResourceLimits } from 'node:worker_threads';
-import type { Address } from '../address/index.js';
 import type { Config } from '../config/index.js';
 import { type Clock, PeriodicTask, type Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
 import { type Metrics, sumMetricsWithoutGauges } from '../metrics/index.js';
-import { type ListeningPort, listenOn, socketDescriptorOf } from '../network/index.js';
+import { type ListeningPort, type ListenOptions, listenOn, socketDescriptorOf } from '../network/index.js';
 import { usableCores } from '../system/index.js';
 import type { ErrorClassesByName } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
@@ -137,10 +136,10 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   }
 
   /** Opens a TCP port, and hands its connections over as `kind`. Throws the errors of `listen`, such as EADDRINUSE. */
-  async listen({ host, port }: Address, kind: string): Promise<ListeningPort> {
+  async listen({ host, port, backlog }: Omit<ListenOptions, 'onDescriptor'>, kind: string): Promise<ListeningPort> {
     const server = createServer();
     const onDescriptor = (descriptor: number) => this.handOverDescriptor(descriptor, kind, this.choose());
-    const opened = await listenOn(server, { host, port, onDescriptor });
+    const opened = await listenOn(server, { host, port, backlog, onDescriptor });
     server.on('error', (error) => this.options.log.warn('a connection could not be accepted', { kind, error }));
     return opened;
   }

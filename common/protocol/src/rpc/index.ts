@@ -19,9 +19,11 @@ export {
   protocols,
   type RpcMethodSet,
 } from './protocol.js';
-export { type DaemonLogin, logInDaemon, rpcSecurityOptions } from './security.js';
+export { RelayMainEnd } from './relay/main-end.js';
+export { RelayWorkerEnd } from './relay/worker-end.js';
+export { type DaemonLogin, logInDaemon, type RpcSecurityDeps, rpcSecurityOptions } from './security.js';
 export type { RpcMethodEntry } from './server/call.js';
-export { RpcCall } from './server/call.js';
-export { type RpcLimits, type RpcServerStats, rpcLimitsFrom } from './server/limits.js';
+export { RELAY_TO_MAIN_THREAD, RpcCall } from './server/call.js';
+export { type RpcLimits, type RpcServerStats, rpcLimitsFrom, workerRpcLimits } from './server/limits.js';
 export { ProtocolTable, type RpcHandlers, withAuthorization } from './server/protocol-table.js';
 export { RpcServer, type RpcServerOptions } from './server/server.js';

@@ -15,8 +15,6 @@ export interface RpcSocket {
   /** The numeric address of the other end. IPv4 addresses have no IPv6 prefix. Empty after the connection has ended. */
   readonly remoteAddress: string;
   readonly remotePort: number;
-  readonly localAddress: string;
-  readonly localPort: number;
   /** True when TLS has proven that the other end is a member of the cluster. Valid from the first bytes on. */
   readonly isMember: boolean;
   /**
@@ -30,6 +28,10 @@ export interface RpcSocket {
   end(): void;
   /** Closes at once. */
   destroy(): void;
+}
+
+export interface DialedRpcSocket extends RpcSocket {
+  readonly localAddress: string;
 }
 
 /** The events of a wire. `closed` is called exactly once, as the last one. */
@@ -96,7 +98,7 @@ export function dialRpc(
   { tls, unref, ...target }: RpcDialOptions,
   events: RpcSocketEvents,
   opened: () => void,
-): RpcSocket {
+): DialedRpcSocket {
   const wire = new TcpRpcSocket();
   const options = { ...target, onread: wire.onread };
   const socket = tls ? connectTls(options, tls.connectOptions()) : network.connect(options);
@@ -119,7 +121,7 @@ const RECEIVE_BYTES = 262_144;
  */
 const received = Buffer.allocUnsafeSlow(RECEIVE_BYTES);
 
-class TcpRpcSocket implements RpcSocket {
+class TcpRpcSocket implements DialedRpcSocket {
   private socket!: net.Socket;
   private events!: RpcSocketEvents;
 
@@ -168,10 +170,6 @@ class TcpRpcSocket implements RpcSocket {
 
   get localAddress(): string {
     return stripIpv4MappedPrefix(this.socket.localAddress);
-  }
-
-  get localPort(): number {
-    return this.socket.localPort ?? 0;
   }
 
   write(bytes: Uint8Array, done: () => void): void {

@@ -39,10 +39,11 @@ export function logInDaemon(
 export interface RpcSecurityDeps {
   readonly kind: DaemonKind;
   readonly host: string;
-  readonly credentials: Credentials | undefined;
+  readonly credentials: Pick<Credentials, 'certificate'> | undefined;
   /** Checks TOKEN logins. An insecure cluster that has it offers them beside SIMPLE. */
   readonly tokens?: RpcAuthentication['tokens'];
-  readonly acls: ServiceAcls;
+  /** Undefined on a worker thread, whose main thread applies them. */
+  readonly acls: ServiceAcls | undefined;
   readonly failedLogins: Pick<FailedLoginRecorder, 'record'>;
 }
 

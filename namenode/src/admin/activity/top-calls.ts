@@ -114,10 +114,13 @@ export class TopCalls {
     this.total++;
     // The namenode's own calls, such as the msync before it checks a token, have no user.
     if (origin.user === '') return;
-    const { current } = this;
-    const number = current.calls++;
-    const each = weightOf(number);
-    if (isSampled(number, each)) count(current.counts, method, request, origin, each);
+    const calls = sampleWeightOf(this.current.calls++);
+    if (calls > 0) this.addSample(method, request, origin, calls);
+  }
+
+  /** Adds a call that stands for `calls` calls. They are not added to `total`. */
+  addSample(method: string, request: object, origin: Origin, calls: number): void {
+    count(this.current.counts, method, request, origin, calls);
   }
 
   /** The most frequent names of the last `minutes`. The oldest minute of the period is counted in part. */
@@ -150,6 +153,12 @@ export function mergeTopCallsReports(reports: readonly TopCallsReport[]): TopCal
       for (const { name, count } of user.operations) all.addCalls(user.name, name, count);
   }
   return all.report(operations);
+}
+
+/** How many calls a call stands for; 0 if it is not sampled. `number` is the count of earlier calls in the minute. */
+export function sampleWeightOf(number: number): number {
+  const each = weightOf(number);
+  return isSampled(number, each) ? each : 0;
 }
 
 /** The sampling weight: one in this many calls is counted. `number` is the count of earlier calls in the minute. */

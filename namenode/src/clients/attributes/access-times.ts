@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import { CommandKind, type FileStatus, type StateMachine } from '../../namespace/index.js';
+import { CommandKind, type FileStatus, type NamespaceLimits, type StateMachine } from '../../namespace/index.js';
 import type { Proposer } from '../../runtime/index.js';
 
 /** Reads are collected for this long before their access times become one command. */
@@ -9,6 +9,11 @@ const MAX_FILES = 10_000;
 
 /** Sends the ids of the files read on this node to the leader, on a best-effort basis. */
 export type SendAccessTimes = (inodeIds: number[]) => void;
+
+/** True if reading the file now changes its access time. */
+export function isAccessTimeDue(file: FileStatus, { accessTimePrecisionMs }: NamespaceLimits, clock: Clock): boolean {
+  return accessTimePrecisionMs !== 0 && clock.nowMs() > file.atimeMs + accessTimePrecisionMs;
+}
 
 /**
  * The access times of files that are read. They change at most once per precision (dfs.namenode.accesstime.precision),
@@ -32,12 +37,10 @@ export class AccessTimeUpdater {
 
   /** Records that the file was read just now. */
   touch(file: FileStatus): void {
-    const precisionMs = this.machine.limits.accessTimePrecisionMs;
-    if (precisionMs === 0 || this.clock.nowMs() <= file.atimeMs + precisionMs) return;
-    this.collect(file.id);
+    if (isAccessTimeDue(file, this.machine.limits, this.clock)) this.collect(file.id);
   }
 
-  /** Records files that were read on another namenode, and whose access times are due. */
+  /** Records files that were read on another namenode or thread, and whose access times are due. */
   addRemote(inodeIds: readonly number[]): void {
     for (const id of inodeIds) this.collect(id);
   }

@@ -36,6 +36,8 @@ type AnyRule = AuditRule<unknown, unknown>;
 
 /** Writes who made which call, and whether they were allowed to, in the format of HDFS. */
 export class AuditLog {
+  /** Writes a line that another thread has formatted. */
+  readonly append: AuditDeps['write'];
   private readonly deps: AuditDeps;
   private readonly skipped: ReadonlySet<string>;
   private readonly settings: AuditSettings;
@@ -43,6 +45,7 @@ export class AuditLog {
 
   constructor(deps: AuditDeps, settings: AuditSettings) {
     this.deps = deps;
+    this.append = deps.write;
     this.skipped = new Set(settings.skipped);
     this.settings = settings;
   }

@@ -51,7 +51,7 @@ export interface StateMachineStatusViewOptions {
   /** dfs.namenode.stale.datanode.interval */
   readonly staleIntervalMs: number;
   readonly rpc: () => Omit<RpcActivity, 'calls' | 'averageMs' | 'methods' | 'queue'> & {
-    readonly queue: Pick<FairCallQueue, 'length' | 'total'>;
+    readonly queue: Pick<FairCallQueue, 'length' | 'lengthOnWorkers' | 'total'>;
     readonly methods: readonly RpcMethodTotals[];
   };
   /** The journal's activity. `syncSeconds` is the total duration of all writes. */
@@ -143,7 +143,7 @@ export class StateMachineStatusView implements NamenodeStatusView {
       ...port,
       calls,
       queue: {
-        length: queue.length,
+        length: queue.length + queue.lengthOnWorkers,
         refused: queue.total('refused'),
         averageMs: this.averageMs('queue', queue.total('calls'), queue.total('waitedMs') / MS_PER_SECOND, nowMs),
       },

@@ -31,10 +31,15 @@ const MAX_DIRECTORIES = 1000;
 /**
  * Opens the namespace in a snapshot of the running namenode's store, for reads only. Undefined for a store without a
  * filesystem.
+ * @param policies those of an earlier state, whose engine is reused if they have not changed
  */
-export function openReadOnlyNamespace(store: StoreReader): ReadOnlyNamespace | undefined {
+export function openReadOnlyNamespace(
+  store: StoreReader,
+  maxDirectories = MAX_DIRECTORIES,
+  policies?: StoredRangerPolicies,
+): ReadOnlyNamespace | undefined {
   const names = new StringTable();
-  const tree = new InodeTree(store, names, { maxDirectories: MAX_DIRECTORIES });
+  const tree = new InodeTree(store, names, { maxDirectories });
   const identityRow = store.get(tree.keys.meta(MetaRowId.IDENTITY));
   if (identityRow === undefined) return undefined;
   const identity = decodeClusterIdentityRow(new ByteReader(identityRow));
@@ -45,7 +50,7 @@ export function openReadOnlyNamespace(store: StoreReader): ReadOnlyNamespace | u
   names.load(store);
   tree.snapshots.load(store);
   tree.federation = FederationState.load(store);
-  tree.authorizer = StoredRangerPolicies.load(store);
+  tree.authorizer = StoredRangerPolicies.load(store, policies);
   tree.use(store);
   return {
     tree,

@@ -199,6 +199,11 @@ export class InodeTree {
     return { parent: this.reader.id64(), name: this.reader.utf8(value.length - 8) };
   }
 
+  /** The directory with this id, if it is in memory. */
+  cached(id: number): Directory | undefined {
+    return this.directories.get(id);
+  }
+
   /** Adds a directory to the cache. */
   cache(directory: Directory): void {
     directory.cacheSlot = this.freeSlots.pop() ?? this.clock.length;

@@ -1,13 +1,45 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Logger } from '@rfs/base/log';
-import { RpcServer, type RpcServerOptions } from '@rfs/protocol/rpc';
+import {
+  protocols,
+  type RpcLimits,
+  type RpcSecurityDeps,
+  RpcServer,
+  type RpcServerOptions,
+  rpcLimitsFrom,
+  rpcSecurityOptions,
+} from '@rfs/protocol/rpc';
+import { serviceConfig } from '../config.js';
+import { rpcAddress, serviceRpcAddress } from './addresses.js';
+
+/** The addresses, the authentication and the limits of the ports for clients. Throws StartRefused and ConfigError. */
+export function clientPortOptions(
+  config: Config,
+  log: Logger,
+  { credentials, tokens, acls, failedLogins }: Omit<RpcSecurityDeps, 'kind' | 'host'>,
+): Omit<RpcServerOptions, 'table' | 'clock'> & { readonly limits: Partial<RpcLimits> } {
+  const { host, bindHost, port } = rpcAddress(config);
+  const offered = serviceConfig(config).tokens.enabled ? tokens : undefined;
+  return {
+    host: bindHost,
+    port,
+    service: serviceRpcAddress(config),
+    auxiliaryPorts: config.get(options.auxiliaryPorts),
+    sendsQop: config.get(options.sendQop),
+    ...rpcSecurityOptions(config, { kind: 'namenode', host, credentials, tokens: offered, acls, failedLogins }),
+    tracedProtocol: protocols.client.name,
+    limits: { ...rpcLimitsFrom(config), maxCallsPerUser: config.get(options.rpcCallsPerUser) },
+    onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
+  };
+}
 
 /** Opens an RPC port and logs the internal errors that calls cause. Rejects when the port cannot be opened. */
-export function openRpcPort(log: Logger, options: RpcServerOptions): Promise<RpcServer> {
+export function openRpcPort(log: Logger, given: RpcServerOptions): Promise<RpcServer> {
   const onFault: RpcServerOptions['onFault'] = (method, error, span) => {
     const trace = span && { trace_id: span.traceId };
     log.error('a call failed because of a bug in this program', { method, ...trace, error });
   };
   return new Promise((resolve, reject) => {
-    RpcServer.listen({ ...options, onFault }, (result) => (result instanceof Error ? reject(result) : resolve(result)));
+    RpcServer.listen({ ...given, onFault }, (result) => (result instanceof Error ? reject(result) : resolve(result)));
   });
 }

@@ -1,7 +1,7 @@
-import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { failure } from '@rfs/protocol/exceptions';
-import { ProtocolTable, protocols, type RpcServerStats, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
+import { ProtocolTable, protocols, type RpcServerStats } from '@rfs/protocol/rpc';
 import { addRaftGroupProtocol, describeRaftGroup } from '../../consensus/peers/index.js';
 import {
   addClientProtocol,
@@ -14,14 +14,14 @@ import {
   registerFederationMetrics,
   registerRemoteStoreMetrics,
 } from '../../endpoints/index.js';
-import { serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../services/open-services.js';
 import { createReconfiguration } from '../services/reconfiguration.js';
 import { callbackToPromise } from '../storage/journal-trimmer.js';
-import { rpcAddress, serviceRpcAddress } from './addresses.js';
-import { openRpcPort } from './rpc-port.js';
+import { startRpcWorkers } from '../workers/rpc-workers.js';
+import { rpcAddress } from './addresses.js';
+import { clientPortOptions, openRpcPort } from './rpc-port.js';
 
 /** Where an open port can be reached. */
 export interface ListenAddress {
@@ -76,38 +76,25 @@ export async function openRpcServer(
     leading: () => core.group.leading,
     record: ({ user }, text) => running.services.activity.timeline.recordAction(clock.nowMs(), user, text),
   });
-  const listening = rpcAddress(config);
-  const tokens = serviceConfig(config).tokens.enabled ? running.services.tokens : undefined;
-  const security = rpcSecurityOptions(config, {
-    kind: 'namenode',
-    host: listening.host,
-    credentials: env.credentials,
-    tokens,
-    acls,
-    failedLogins,
-  });
+  const { credentials } = env;
+  const port = clientPortOptions(config, log, { credentials, tokens: running.services.tokens, acls, failedLogins });
+  const workers = await startRpcWorkers(config, env, core, running, lifecycle);
   const server = await lifecycle.open(
     'rpc server',
     () =>
       openRpcPort(log, {
-        host: listening.bindHost,
-        port: listening.port,
-        service: serviceRpcAddress(config),
-        auxiliaryPorts: config.get(options.auxiliaryPorts),
-        sendsQop: config.get(options.sendQop),
+        ...port,
         table,
         clock,
-        ...security,
+        network: workers?.network,
         stateId: () => machine.appliedIndex,
         authorize: impersonation.authorize,
         onCall: nodeMetrics.onCall,
         tracer,
-        tracedProtocol: protocols.client.name,
-        limits: { ...rpcLimitsFrom(config), maxCallsPerUser: config.get(options.rpcCallsPerUser) },
-        onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
       }),
     (opened) => callbackToPromise((done) => opened.close(() => done(null))),
   );
+  workers?.serve(server);
   nodeMetrics.watch({
     replication: replicator,
     groupId: core.clusterId,
@@ -134,7 +121,7 @@ export async function openRpcServer(
   nodeMetrics.timeClients(running.services.activity.latencies);
   const leaving = failure('StandbyException', 'This namenode is stopping; use another one');
   return {
-    host: listening.host,
+    host: rpcAddress(config).host,
     port: server.port,
     stats: server.stats,
     connectionsByUser: () =>

@@ -3,6 +3,7 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { RollingFileAppender } from '@rfs/base/log';
 import { AuditLog } from '../../clients/index.js';
+import { auditSettings } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 
@@ -21,13 +22,7 @@ export async function openAuditLog(
     'Lines of the audit log that could not be written, because its disk is full or too slow',
     () => file.lost,
   );
-  return new AuditLog(
-    { machine, clock, write: (line) => file.write(line) },
-    config.live((now) => ({
-      skipped: now.get(options.auditSkipped),
-      contextLength: now.get(options.callerContextLogged) ? now.get(options.callerContextLength) : undefined,
-    })),
-  );
+  return new AuditLog({ machine, clock, write: (line) => file.write(line) }, auditSettings(config));
 }
 
 /** Opens a file that is rolled by the settings of the audit log. */

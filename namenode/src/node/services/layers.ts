@@ -23,6 +23,7 @@ import type { BlockManager } from '../../blocks/index.js';
 import {
   AccessTimeUpdater,
   type AuditLog,
+  BlockMapLocator,
   BlockTokenIssuer,
   type BlockTokenSettings,
   CacheMonitor,
@@ -37,6 +38,7 @@ import {
   ListingCache,
   NextBlockIdPredictor,
   PerUserOpenFileLimiter,
+  type ReplicaLocator,
   ReplicaReportWaitQueue,
   type SendAccessTimes,
   type ServeCall,
@@ -157,6 +159,8 @@ export function createRuntimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 
 export interface ClientLayer
   extends Pick<ServiceDeps, 'machine' | 'blocks' | 'clock' | 'config' | 'random' | 'shortName'>,
     Pick<RuntimeLayer, 'proposer' | 'scans' | 'wakeBlocks'> {
+  readonly onMainThread: () => ClientLayer;
+  readonly replicas: ReplicaLocator;
   readonly blockIds: NextBlockIdPredictor;
   readonly knownStorages: KnownStorages;
   readonly listingCache: ListingCache;
@@ -197,7 +201,9 @@ export function createClientLayer(
   const leases = new LeaseTable(config.leases);
   const waits = new ReplicaReportWaitQueue(blocks, clock, config.completeWaitMs);
   const checkStartup = createStartupSafeModeCheck(blocks, machine, clock);
-  return {
+  const layer: ClientLayer = {
+    onMainThread: () => layer,
+    replicas: new BlockMapLocator({ blocks, clock, proposer }),
     machine,
     blocks,
     clock,
@@ -238,6 +244,7 @@ export function createClientLayer(
     poolId: (): string => machine.identity?.blockPoolId ?? '',
     checkStartup,
   };
+  return layer;
 }
 
 /** DatanodeProtocol. */

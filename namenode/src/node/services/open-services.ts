@@ -5,8 +5,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { eventLoopBusyMs } from '@rfs/base/metrics';
-import { type ClusterSecret, RpcClientIdentity } from '@rfs/protocol/rpc';
-import { blockTokenFormatOf } from '@rfs/protocol/tokens';
+import { RpcClientIdentity } from '@rfs/protocol/rpc';
 import {
   datanodeAccessList,
   datanodeOnlyPolicy,
@@ -20,13 +19,13 @@ import {
 } from '@rfs/protocol/users';
 import { TrashEmptier, TrashProvisioner } from '../../active/index.js';
 import { MetaSaveDirectory } from '../../admin/index.js';
-import { AccessPolicyGate, type AuditLog, type BlockTokenSettings, CallerResolver } from '../../clients/index.js';
+import { AccessPolicyGate, type AccessPolicyGateDeps, type AuditLog, CallerResolver } from '../../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../../datanodes/index.js';
 import { createLocalSettingsRefresh } from '../../endpoints/index.js';
 import type { NamenodeProcessControl } from '../../federation/index.js';
 import { FederationRpcLinks, type RefreshAuthSettings } from '../../federation/index.js';
 import { RpcForwarder } from '../../routing/index.js';
-import { namespaceLimitsFromConfig, serviceConfig, trashSettings } from '../config.js';
+import { blockTokenSettings, namespaceLimitsFromConfig, serviceConfig, trashSettings } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import { flushStoreForReaders } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
@@ -48,6 +47,8 @@ export interface NamenodeServices {
   readonly hosts: HostManager;
   /** Undefined when there is no audit log. */
   readonly audit: AuditLog | undefined;
+  /** Undefined when the decisions of the access policies are not audited. */
+  readonly auditDecision: AccessPolicyGateDeps['audit'];
   readonly impersonation: Impersonation;
   readonly acls: ServiceAcls;
   readonly refresh: RefreshAuthSettings;
@@ -184,6 +185,7 @@ export async function openServices(
     callers,
     hosts,
     audit,
+    auditDecision: policies?.audit,
     impersonation,
     acls,
     refresh,
@@ -209,18 +211,6 @@ export async function openServices(
 function logDirectory(config: Config, directory: string): string {
   const file = config.get(options.logFile);
   return file === undefined ? join(directory, 'logs') : dirname(resolve(file));
-}
-
-function blockTokenSettings(config: Config, secret: ClusterSecret): BlockTokenSettings | undefined {
-  if (!config.get(options.blockTokens)) return undefined;
-  const algorithm = config.get(options.dataCipherAlgorithm);
-  return {
-    deriveKey: (id) => secret.deriveKey('block token', id),
-    keyIntervalMs: config.get(options.blockKeyIntervalMs),
-    lifetimeMs: config.get(options.blockTokenLifetimeMs),
-    format: blockTokenFormatOf(config),
-    encryption: config.get(options.encryptDataTransfer) ? { algorithm } : undefined,
-  };
 }
 
 function loadSourcesOf({ replicator, membershipManager, integrity }: NamenodeCore): NamenodeProcessControl {

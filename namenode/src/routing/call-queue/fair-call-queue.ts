@@ -54,6 +54,15 @@ export interface CallQueueCounts {
   refused: number;
 }
 
+/** What a worker thread's queue has done since its last report. */
+export interface CallQueueUsage {
+  /** The number of calls that wait now. */
+  readonly length: number;
+  /** By priority level; some may be missing. */
+  readonly counts: readonly CallQueueCounts[];
+  readonly users: readonly (readonly [user: string, ms: number])[];
+}
+
 /**
  * Shares the namenode's time between users by weighted fair queueing on the measured cost of their calls
  * (docs/explanation/decisions/namenodes/fair-call-queue.md). A call begins at once if no call is waiting and the time
@@ -62,6 +71,8 @@ export interface CallQueueCounts {
 export class FairCallQueue {
   /** The number of waiting calls. */
   length = 0;
+  /** The number of calls that wait in the queues of the worker threads, by their last reports. */
+  lengthOnWorkers = 0;
   /** Incremented whenever the settings are applied. */
   revision = 1;
   /** The calls per second of the throttled users. */
@@ -161,6 +172,27 @@ export class FairCallQueue {
    */
   applying(user: string): void {
     this.chargeTo(user === '' ? undefined : this.scheduler.accountOf(user), this.settings.changeCost);
+  }
+
+  /** On a worker: the usage since the last call. The counts start at 0 again. */
+  takeUsage(): CallQueueUsage {
+    const users: [string, number][] = [];
+    for (const account of this.scheduler.accounts) {
+      if (account.totalMs > account.reportedMs) users.push([account.user, account.totalMs - account.reportedMs]);
+      account.reportedMs = account.totalMs;
+    }
+    return { length: this.length, counts: this.counts.splice(0), users };
+  }
+
+  /** Adds the usage of a worker. Its calls are not counted again, because each has passed this queue too. */
+  addUsage({ counts, users }: CallQueueUsage): void {
+    for (const [user, ms] of users) this.charge(user, ms);
+    counts.forEach(({ waitedMs, ranMs, refused }, level) => {
+      const own = this.countsOf(level);
+      own.waitedMs += waitedMs;
+      own.ranMs += ranMs;
+      own.refused += refused;
+    });
   }
 
   /** Replaces the settings. Waiting calls keep their places. */

@@ -1,5 +1,5 @@
 // Decides whose call is served next.
 
-export { FairCallQueue } from './fair-call-queue.js';
+export { type CallQueueUsage, FairCallQueue } from './fair-call-queue.js';
 export type { CallQueueSettings } from './settings.js';
 export { readUserRateLimits } from './throttles.js';

@@ -26,6 +26,8 @@ export class CallQueueUserAccount<Call = unknown> {
   /** The user's total cost since the account was created, without and with decay. */
   totalMs = 0;
   decayedMs = 0;
+  /** On a worker: the part of `totalMs` that the main thread has been told of. */
+  reportedMs = 0;
   level = 0;
   weight = 1;
   /** True for a superuser or service user. */

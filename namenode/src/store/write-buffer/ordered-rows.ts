@@ -1,13 +1,16 @@
 import { keyAfter, type RowView } from './first-rows-selector.js';
 import type { WriteBuffer } from './write-buffer.js';
 
+type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
+
 /** The number of rows that are sorted at first. A listing visits 1000 rows and peeks at one more. */
 const FIRST_ROWS = 1001;
 
 /** The rows of a range in a write buffer, in the order of the visit. Only as many as needed are sorted. */
 export class SortedWriteBufferRows {
   /** The next row; undefined after the last one. */
-  next: RowView | undefined;
+  private next: RowView | undefined;
+  private shouldContinue = true;
   private readonly buffer: WriteBuffer;
   private readonly from: Uint8Array;
   private readonly to: Uint8Array;
@@ -25,8 +28,33 @@ export class SortedWriteBufferRows {
     if (!buffer.isEmpty) this.load(from, to);
   }
 
-  /** Advances to the row after `next`. */
-  pass(): void {
+  /**
+   * Takes the next row of the layer below the buffer. Visits the buffered rows before it, and then that row, unless the
+   * buffer replaces or deletes it. Returns false once `visit` has done so.
+   */
+  merge(key: Uint8Array, value: Uint8Array, visit: Visit): boolean {
+    if (!this.visitUpTo(key, visit) && this.shouldContinue) this.shouldContinue = visit(key, value);
+    return this.shouldContinue;
+  }
+
+  /** Visits the remaining rows, after the last one of the layer below. */
+  finish(visit: Visit): void {
+    this.visitUpTo(undefined, visit);
+  }
+
+  /** Returns true if one of the visited rows has this key. */
+  private visitUpTo(key: Uint8Array | undefined, visit: Visit): boolean {
+    for (let row = this.next; this.shouldContinue && row !== undefined; row = this.next) {
+      const order = key === undefined ? -1 : Buffer.compare(row.key, key) * (this.reverse ? -1 : 1);
+      if (order > 0) break;
+      this.pass();
+      this.shouldContinue = row.value === null || visit(row.key, row.value);
+      if (order === 0) return true;
+    }
+    return false;
+  }
+
+  private pass(): void {
     const last = this.next as RowView;
     this.next = this.rows[++this.at];
     if (this.next !== undefined || !this.hasMore) return;

@@ -77,6 +77,15 @@ export const callQueueOptions = {
     default: 'false',
     help: 'Whether a user with 1,000 queued calls is told to back off and retry. Otherwise the namenode only reads requests more slowly.',
   }),
+  rpcWorkers: defineOptionalOption({
+    key: 'rfs.namenode.rpc.workers',
+    variable: 'RFS_NAMENODE_RPC_WORKERS',
+    type: integerSetting(0, 64),
+    help:
+      'Number of worker threads that own the RPC connections and serve the frequent reads. With 0, the main thread does ' +
+      'everything. The default is 0 with fewer than four cores, and otherwise the number of cores minus two, limited to 8 ' +
+      'and to one for each GiB of memory.',
+  }),
   rpcCallsPerUser: defineOption({
     key: 'rfs.rpc.user.calls.max',
     type: integerSetting(1),

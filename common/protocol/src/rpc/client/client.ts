@@ -21,7 +21,7 @@ import {
 } from '../handshake/index.js';
 import { ResponseHeaderView, writeRequestHeader } from '../headers.js';
 import type { MessageOf, Protocol, RpcMethodSet } from '../protocol.js';
-import { dialRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
+import { type DialedRpcSocket, dialRpc, type RpcSocketEvents } from '../rpc-socket.js';
 import { SendBuffer } from '../send-buffer.js';
 import { mutualTlsOptions, TlsHandshakeError } from '../tls.js';
 import { MethodHeaderCache } from './method-headers.js';
@@ -49,7 +49,7 @@ const RARE_MS = 1000;
 export class RpcClient implements RpcCaller, RpcSocketEvents {
   readonly options: RpcClientOptions;
   private readonly network: Network;
-  private readonly wire: RpcSocket;
+  private readonly wire: DialedRpcSocket;
   private readonly sendBuffer: SendBuffer;
   private readonly frames: FrameReader;
   private readonly reader = new ByteReader(new Uint8Array(0));

@@ -15,7 +15,8 @@ type Side = 'client' | 'server';
 export class ClusterSecret {
   /** How connections between those who know the secret are encrypted; undefined when they are not. */
   readonly tls: RpcTlsOptions | undefined;
-  private readonly text: string;
+  /** Only for another thread of this process. */
+  readonly text: string;
 
   /** @param text at least 32 characters that nobody can guess */
   constructor(text: string, { encrypts } = { encrypts: false }) {

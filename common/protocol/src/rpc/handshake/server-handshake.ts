@@ -36,6 +36,14 @@ export interface PortAuthRequirements {
   readonly authToLocal?: AuthToLocal | undefined;
 }
 
+/** The result of a handshake, in a form that can be sent to another thread. */
+export interface CompletedHandshake {
+  /** The caller that the connection context names. */
+  readonly identity: SaslLogin['identity'];
+  /** Undefined for a client that has not used SASL. Its `layer` is null. */
+  readonly sasl: SaslLogin | undefined;
+}
+
 /**
  * Handles what a client sends before its first call (Server.Connection): the connection header, SASL, and the connection
  * context. SASL ends in SIMPLE, in a login or, at a port for members only, in the proof that the client is a member.
@@ -56,6 +64,7 @@ export class ServerHandshake {
   private readonly authentication: RpcAuthentication | undefined;
   private readonly authToLocal: AuthToLocal | undefined;
   private sasl: SaslServer | null = null;
+  private relayed: CompletedHandshake | undefined = undefined;
 
   constructor({ secret, authentication, authToLocal }: PortAuthRequirements, schedule: LoginScheduler) {
     this.schedule = schedule;
@@ -72,12 +81,12 @@ export class ServerHandshake {
 
   /** The identity that SASL has established; undefined before that, and for unauthenticated clients. */
   get login(): SaslLogin | undefined {
-    return this.sasl?.login;
+    return this.sasl?.login ?? this.relayed?.sasl;
   }
 
   /** The authentication method that the client uses or attempts. */
   get method(): AuthMethod {
-    const method = this.sasl?.method ?? 'SIMPLE';
+    const method = this.sasl?.method ?? this.relayed?.identity.authMethod ?? 'SIMPLE';
     return method === 'SIMPLE' && this.isMember ? 'CERTIFICATE' : method;
   }
 
@@ -127,6 +136,12 @@ export class ServerHandshake {
     const identity = this.identityOf(userInfo);
     this.done = true;
     return identity;
+  }
+
+  /** Takes over the result of a handshake that another thread has handled. */
+  continueAfter(handshake: CompletedHandshake): void {
+    this.relayed = handshake;
+    this.done = true;
   }
 
   /**

@@ -1,6 +1,6 @@
 import { AssertionFailure } from '@rfs/base/assert';
 import type { Codec } from '@rfs/base/bytes';
-import type { Failure } from '@rfs/base/failure';
+import { Failure } from '@rfs/base/failure';
 import type { Span } from '@rfs/base/tracing';
 import type { Qop } from '../../sasl/index.js';
 import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
@@ -20,12 +20,17 @@ export interface RpcMethodEntry {
   handle(call: RpcCall<unknown>, request: unknown): void;
 }
 
+/** On a worker, a call that fails with this gets no response there. The main thread serves it instead. */
+export const RELAY_TO_MAIN_THREAD = new Failure('IOException', 'The main thread must serve this call');
+
 /** What a call needs of the connection on which it came. */
 export interface CallConnection {
   readonly identity: Identity;
   readonly tokenIdentifier: Uint8Array | undefined;
   readonly clientPort: number;
   readonly gone: boolean;
+  readonly relayId: number;
+  relay(call: RpcCall<unknown>): void;
   sendReply(call: RpcCall<unknown>, response: unknown, stateId?: number): void;
   sendReplyBytes(call: RpcCall<unknown>, response: Uint8Array, stateId: number): void;
   sendFailure(call: RpcCall<unknown>, failure: Failure, stateId?: number): void;
@@ -58,6 +63,8 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   private readonly connection: CallConnection;
   /** Undefined when the call is not traced. */
   span: Span | undefined = undefined;
+  /** On a worker, a copy of the call's frame. */
+  frame: Buffer | undefined = undefined;
   /** True when the response is an exception. */
   failed = false;
   hasResponded = false;
@@ -99,6 +106,11 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
     return this.connection.clientPort;
   }
 
+  /** On a worker: the id of the connection for `RelayMainEnd.admit`. */
+  get relayId(): number {
+    return this.connection.relayId;
+  }
+
   /** The identifier of the token with which the client has logged in. */
   get tokenIdentifier(): Uint8Array | undefined {
     return this.connection.tokenIdentifier;
@@ -128,6 +140,10 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
 
   fail(failure: Failure, stateId?: number): void {
     this.finish();
+    if (failure === RELAY_TO_MAIN_THREAD) {
+      this.connection.relay(this as RpcCall<unknown>);
+      return;
+    }
     this.failed = true;
     if (this.span !== undefined) this.span.end(failure.code);
     this.connection.sendFailure(this as RpcCall<unknown>, failure, stateId);

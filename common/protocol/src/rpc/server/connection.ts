@@ -15,6 +15,7 @@ import { CALL_ID_CONNECTION_CONTEXT, CALL_ID_NONE, CALL_ID_PING, CALL_ID_SASL, N
 import { FrameReader } from '../frames.js';
 import {
   applySecurityLayer,
+  type CompletedHandshake,
   FatalRpcRefusal,
   type LoginQueues,
   outOfSequenceRefusal,
@@ -25,6 +26,7 @@ import {
   writeSaslResponse,
 } from '../handshake/index.js';
 import { RequestHeaderView } from '../headers.js';
+import type { ConnectionRelay, RelayingConnection, RelayWorkerEnd } from '../relay/worker-end.js';
 import type { RpcSocket, RpcSocketEvents } from '../rpc-socket.js';
 import { SendBuffer } from '../send-buffer.js';
 import { type AuthorizationContext, type CallDenial, CallerRights, DEFAULT_FRAME_BYTES } from './authorization.js';
@@ -35,11 +37,14 @@ import { TransferGrace } from './transfer-grace.js';
 
 /** The memory of a waiting frame apart from its bytes. */
 const HELD_FRAME_BYTES = 256;
+/** A worker relays longer frames without decoding them. */
+const MAX_WORKER_FRAME_BYTES = 4096;
 
 /** What a connection needs of its server. `RpcServer` documents the members. */
 export interface RpcServerContext extends FlowContext, AuthorizationContext, DispatchContext {
   readonly clock: Clock;
   readonly logins: LoginQueues;
+  readonly relay: RelayWorkerEnd | undefined;
   authorize(caller: ServiceCaller, done: (refusal: Failure | undefined) => void): void;
   loginFailed(login: Omit<FailedLogin, 'protocol'>, connection: RpcConnection): void;
   atEndOfIteration(connection: RpcConnection): void;
@@ -51,9 +56,10 @@ export interface RpcServerContext extends FlowContext, AuthorizationContext, Dis
 /**
  * The connection of one client (Server.Connection). It splits the input into frames, runs the handshake, and authorizes
  * each call before `CallDispatcher` decodes it. If its bytes break the rules, this connection is closed, and no other
- * client is affected.
+ * client is affected. A connection of a worker thread leaves the authorization, and most calls, to a second object in
+ * the main thread (`relay/records.ts`).
  */
-export class RpcConnection implements RpcSocketEvents, CallTransport {
+export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingConnection {
   readonly clientAddress: string;
   readonly clientPort: number;
   /** The caller. The user is empty until the connection context has been accepted. */
@@ -68,6 +74,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
   readonly flow: FlowControl;
   readonly calls: CallDispatcher;
   readonly sendBuffer: SendBuffer;
+  relay: ConnectionRelay | undefined = undefined;
   private readonly server: RpcServerContext;
   private readonly wire: RpcSocket;
   private readonly admission: PortAuthRequirements;
@@ -88,6 +95,8 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
   private queued = false;
   /** True while a connection that is gone still keeps its last responses for the client. */
   private isLingering = false;
+  /** True for the main thread's object of a worker's connection. The worker counts its bytes. */
+  private isRelayed = false;
 
   /** @param admission the authentication that the port of this connection requires */
   constructor(server: RpcServerContext, wire: RpcSocket, admission: PortAuthRequirements) {
@@ -114,6 +123,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
     if (this.gone) return;
     this.server.stats.receivedBytes += length;
     this.lastActiveMs = this.server.clock.monotonicMs();
+    this.relay?.received(this.lastActiveMs);
     let start = 0;
     if (!this.handshake.begun) {
       start = this.takeConnectionHeader(memory, length);
@@ -123,8 +133,58 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
       this.server.malformed(this, `a frame is longer than ${this.frames.maxBytes} bytes`);
       this.destroy();
     }
-    this.reviewInput();
-    if (!this.gone && this.flow.received(length, this.lastActiveMs)) this.queueIteration();
+    this.received(length);
+  }
+
+  /** Begins a connection whose handshake a worker has handled. Calls `accepted` unless the caller is refused. */
+  continueLogin(handshake: CompletedHandshake, accepted: () => void): void {
+    this.isRelayed = true;
+    this.header.callId = CALL_ID_CONNECTION_CONTEXT;
+    this.handshake.continueAfter(handshake);
+    this.logIn(handshake.identity, accepted);
+  }
+
+  /** Takes a frame that a worker has read. */
+  relayedFrame(buffer: Buffer, start: number, end: number, own: boolean): void {
+    if (this.gone) return;
+    this.lastActiveMs = this.server.clock.monotonicMs();
+    this.frame(buffer, start, end, own);
+    this.received(end - start);
+  }
+
+  /** True if a call of this method, which the connection's worker has received, passes all checks without a wait. */
+  admitsAtOnce(method: RpcMethodEntry, nowMs: number): boolean {
+    const { rights, calls } = this;
+    this.lastActiveMs = nowMs;
+    calls.protocol = method.protocol;
+    if (this.gone || rights === undefined || calls.grace !== undefined) return false;
+    if (this.handshake.hasTokenEnded(nowMs) || this.server.retirementRefusal(method.protocol) !== undefined)
+      return false;
+    if (!rights.isKnownToAllow(method)) rights.authorize(method, () => undefined);
+    return rights.isKnownToAllow(method);
+  }
+
+  /** Calls `accepted` if the caller may use a method with such requests. Otherwise closes the connection. */
+  authorizeLongFrame(frameBytes: number, accepted: () => void): void {
+    const decided = (method: RpcMethodEntry | undefined): void => {
+      if (method === undefined) {
+        this.layerFailed(new MalformedBytes(`a request of ${frameBytes} bytes is longer than this caller may send`));
+        return;
+      }
+      this.flow.isPrivileged ||= method.policy !== undefined;
+      accepted();
+    };
+    if (this.relay !== undefined) this.relay.admitLongFrame(frameBytes, accepted);
+    else if (this.rights === undefined) decided(undefined);
+    else this.rights.findMethodFor(frameBytes, decided);
+  }
+
+  sendRelayed(responses: Uint8Array): number {
+    const writer = this.beginResponse();
+    if (writer === null) return 0;
+    writer.bytes(responses);
+    this.endResponse();
+    return this.sendBuffer.pendingBytes;
   }
 
   closed(): void {
@@ -133,6 +193,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
     this.countBuffers();
     this.handshake.dispose();
     this.flow.leave();
+    this.relay?.closed();
     this.resumeCalls();
     this.server.forget(this);
   }
@@ -201,6 +262,24 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
     this.queueIteration();
   }
 
+  /** Frees the input of a connection that is gone, because its pending calls keep this object alive. */
+  countBuffers(): void {
+    const { frames, flow, sendBuffer } = this;
+    if (this.gone) {
+      frames.discard();
+      this.held.clear();
+      flow.countBuffers(0, 0, this.isLingering ? sendBuffer.pendingBytes : 0);
+      return;
+    }
+    const heldBytes = this.heldFrameBytes + (this.relay?.heldBytes ?? 0);
+    flow.countBuffers(frames.heldBytes + this.handshake.heldBytes, heldBytes, sendBuffer.pendingBytes);
+  }
+
+  private received(length: number): void {
+    this.reviewInput();
+    if (!this.gone && this.flow.received(length, this.lastActiveMs)) this.queueIteration();
+  }
+
   /** True if frames must wait. One read can bring thousands of calls, each with a long response. */
   private get isBlocked(): boolean {
     return this.isDeciding || this.flow.awaitsReader;
@@ -219,28 +298,41 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
   /** Returns false if the frame must be handled again after a decision. */
   private handle(buffer: Buffer, start: number, end: number, own: boolean): boolean {
     try {
-      const method = this.readHead(buffer, start, end);
-      return method === null || this.admit(method, end - start, own);
+      const found = this.readHead(buffer, start, end);
+      if (found === null) return true;
+      if (this.relay !== undefined) {
+        if (isFailure(found) || end - start > MAX_WORKER_FRAME_BYTES) this.relay.pass(buffer, start, end, own);
+        else this.serveOnWorker(found, Buffer.from(buffer.subarray(start, end)), own);
+      } else if (isFailure(found)) this.calls.refuseUnknown(found, buffer);
+      else return this.admit(found, end - start, own);
+      return true;
     } catch (error) {
       this.stopFor(error);
       return true;
     }
   }
 
+  /** The handler must get the main thread's consent, with `RelayMainEnd.admit`. */
+  private serveOnWorker(method: RpcMethodEntry, frame: Buffer, own: boolean): void {
+    this.queueIteration();
+    this.calls.dispatch(method, frame.length, own, undefined, frame);
+  }
+
   private handleHeld(): void {
     for (let frame = this.held.peek(); frame !== undefined && !this.gone && !this.isBlocked; frame = this.held.peek()) {
-      if (!this.handle(frame, 0, frame.length, true)) break;
+      const { length } = frame;
+      if (!this.handle(frame, 0, length, true)) break;
       this.held.shift();
-      this.heldFrameBytes -= HELD_FRAME_BYTES + frame.length;
+      this.heldFrameBytes -= HELD_FRAME_BYTES + length;
     }
     this.reviewInput();
   }
 
   /**
-   * Reads the header of a frame. Returns the method that it calls, and the reader is then at its request. Returns null
-   * when there is nothing more to do for the frame.
+   * Reads the header of a frame. Returns the method that it calls, and the reader is then at its request. Returns the
+   * refusal for an unknown method, and null when there is nothing more to do for the frame.
    */
-  private readHead(buffer: Buffer, start: number, end: number): RpcMethodEntry | null {
+  private readHead(buffer: Buffer, start: number, end: number): RpcMethodEntry | Failure | null {
     const { header } = this;
     const { reader, table } = this.server;
     header.callId = CALL_ID_NONE;
@@ -254,10 +346,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
     }
     if (!this.handshake.done) throw outOfSequenceRefusal('Connection context not established');
     if (header.rpcKind !== RpcKindProto.RPC_PROTOCOL_BUFFER) throw outOfSequenceRefusal(`rpc kind ${header.rpcKind}`);
-    const found = table.find(reader);
-    if (!isFailure(found)) return found;
-    this.calls.refuseUnknown(found, buffer);
-    return null;
+    return table.find(reader);
   }
 
   private outOfBand(): void {
@@ -289,21 +378,29 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
     applySecurityLayer(this, { side: 'server', layer, frames, sendBuffer, takesUnwrapped });
   }
 
-  private logIn({ user, realUser, authMethod, principal, groups, qop }: SaslLogin['identity']): void {
-    const { server, clientAddress } = this;
+  private logIn(identity: SaslLogin['identity'], accepted?: () => void): void {
+    const { server, clientAddress, handshake } = this;
+    const { user, realUser, authMethod, principal, groups, qop } = identity;
     const caller = { user, realUser, authMethod, principal, groups, qop, clientAddress, isGone: () => this.gone };
     this.frames.maxBytes = server.limits.maxFrameBytes;
-    const transfersOnlyAfterMs = this.handshake.login?.transfersOnlyAfterMs;
-    if (transfersOnlyAfterMs !== undefined) this.calls.grace = new TransferGrace(transfersOnlyAfterMs, server.clock);
+    const transfersOnlyAfterMs = handshake.login?.transfersOnlyAfterMs;
+    if (transfersOnlyAfterMs !== undefined && server.relay === undefined)
+      this.calls.grace = new TransferGrace(transfersOnlyAfterMs, server.clock);
     server.arrived(this, realUser ?? user);
     this.decide<Failure | undefined>(
-      (done) => server.authorize(caller, done),
+      (done) => {
+        if (server.relay === undefined) return server.authorize(caller, done);
+        const sasl = handshake.login && { ...handshake.login, layer: null };
+        const login = { identity, sasl, remoteAddress: clientAddress, remotePort: this.clientPort };
+        this.relay = server.relay.open(this, login, () => done(undefined));
+      },
       (denied) => {
         if (denied !== undefined) return this.stopFor(unauthorizedRefusal(denied.code, denied.message));
         this.identity = caller;
         this.rights = new CallerRights(server, caller);
         this.flow.logIn(user);
         this.flow.isPrivileged = this.admission.secret !== undefined;
+        accepted?.();
       },
     );
   }
@@ -357,16 +454,10 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
 
   /** No more of a long frame is read unless the caller may use a method with such requests. */
   private admitLongFrame(frameBytes: number): void {
-    const { rights } = this;
-    this.decide<RpcMethodEntry | undefined>(
-      (done) => (rights === undefined ? done(undefined) : rights.findMethodFor(frameBytes, done)),
-      (method) => {
-        if (method === undefined) {
-          this.layerFailed(new MalformedBytes(`a request of ${frameBytes} bytes is longer than this caller may send`));
-          return;
-        }
+    this.decide<void>(
+      (done) => this.authorizeLongFrame(frameBytes, done),
+      () => {
         this.allowedFrameBytes = frameBytes;
-        this.flow.isPrivileged ||= method.policy !== undefined;
       },
     );
   }
@@ -391,19 +482,9 @@ export class RpcConnection implements RpcSocketEvents, CallTransport {
     for (const resume of resumes) resume();
   }
 
-  /** Frees the input of a connection that is gone, because its pending calls keep this object alive. */
-  private countBuffers(): void {
-    const { frames, flow } = this;
-    if (this.gone) {
-      frames.discard();
-      this.held.clear();
-      flow.countBuffers(0, 0, this.isLingering ? this.sendBuffer.pendingBytes : 0);
-    } else
-      flow.countBuffers(frames.heldBytes + this.handshake.heldBytes, this.heldFrameBytes, this.sendBuffer.pendingBytes);
-  }
-
   private drained(bytes: number): void {
-    this.server.stats.sentBytes += bytes;
+    if (!this.isRelayed) this.server.stats.sentBytes += bytes;
+    this.relay?.drained(bytes);
     this.countBuffers();
     this.lastActiveMs = this.server.clock.monotonicMs();
     if (!this.flow.drained()) return;

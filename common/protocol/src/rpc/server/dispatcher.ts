@@ -7,6 +7,7 @@ import type { Identity } from '../../service/index.js';
 import { NO_CLIENT_ID } from '../constants.js';
 import { type RequestHeaderView, type ResponseError, toRpcErrorCode, writeResponseHeader } from '../headers.js';
 import { DEFAULT_REQUEST_BYTES } from '../protocol.js';
+import type { ConnectionRelay } from '../relay/worker-end.js';
 import { RequestHeaderCache } from '../request-header-cache.js';
 import { type CallConnection, RpcCall, type RpcMethodEntry } from './call.js';
 import type { FlowControl } from './flow-control.js';
@@ -39,6 +40,9 @@ export interface CallTransport
   readonly header: RequestHeaderView;
   readonly flow: FlowControl;
   readonly lastActiveMs: number;
+  /** Only on a worker, after the login. */
+  readonly relay: ConnectionRelay | undefined;
+  countBuffers(): void;
   /** The writer for a response; null if the client is gone. */
   beginResponse(): ByteWriter | null;
   endResponse(): void;
@@ -76,6 +80,10 @@ export class CallDispatcher implements CallConnection {
     return this.transport.gone;
   }
 
+  get relayId(): number {
+    return this.transport.relay?.id ?? 0;
+  }
+
   holdWhileUnread(resume: () => void): boolean {
     return this.transport.holdWhileUnread(resume);
   }
@@ -83,8 +91,15 @@ export class CallDispatcher implements CallConnection {
   /**
    * Serves the call of the current frame, whose request is next in the server's reader. Throws MalformedBytes.
    * @param denial if given, the call fails with it, and its request is not decoded
+   * @param frame on a worker, a copy of the frame
    */
-  dispatch(method: RpcMethodEntry, frameBytes: number, own: boolean, denial: Failure | undefined): void {
+  dispatch(
+    method: RpcMethodEntry,
+    frameBytes: number,
+    own: boolean,
+    denial: Failure | undefined,
+    frame?: Buffer,
+  ): void {
     const { server, transport } = this;
     const { reader } = server;
     const { header, flow } = transport;
@@ -118,6 +133,7 @@ export class CallDispatcher implements CallConnection {
       transport.lastActiveMs,
       requestBytes,
     );
+    call.frame = frame;
     server.stats.calls++;
     server.stats.callsInFlight++;
     flow.callBegan(requestBytes);
@@ -183,6 +199,17 @@ export class CallDispatcher implements CallConnection {
   finished(call: RpcCall<unknown>): void {
     this.server.finished(call);
     this.transport.flow.callEnded(call.requestBytes);
+  }
+
+  /** The main thread counts the call instead. */
+  relay({ frame, requestBytes }: RpcCall<unknown>): void {
+    const { server, transport } = this;
+    server.stats.calls--;
+    server.stats.callsInFlight--;
+    transport.flow.callEnded(requestBytes);
+    if (transport.gone) return;
+    transport.relay!.pass(frame!, 0, frame!.length, true);
+    transport.countBuffers();
   }
 
   private checkLength({ name, maxRequestBytes }: RpcMethodEntry, frameBytes: number): Failure | undefined {

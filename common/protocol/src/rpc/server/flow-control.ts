@@ -7,6 +7,7 @@ const PAUSED_BY_OUTPUT = 1;
 const PAUSED_BY_CALLS = 2;
 const PAUSED_BY_ITERATION_LIMIT = 4;
 const PAUSED_BY_AUTHORIZATION = 8;
+const PAUSED_BY_RELAY = 16;
 
 /**
  * After this many bytes, the connection yields to other connections. A full block report can be fifty times as long.
@@ -185,6 +186,12 @@ export class FlowControl {
   awaitAuthorization(isPending: boolean): void {
     if (!isPending) this.unpause(PAUSED_BY_AUTHORIZATION);
     else if (this.bufferedBytes > SMALL_REQUEST_BYTES) this.pause(PAUSED_BY_AUTHORIZATION);
+  }
+
+  /** On a worker: whether the main thread accepts no more frames of this connection for now. */
+  awaitRelay(mustWait: boolean): void {
+    if (mustWait) this.pause(PAUSED_BY_RELAY);
+    else this.unpause(PAUSED_BY_RELAY);
   }
 
   /** Only a socket that is read from notices that the other end has closed too. */

@@ -101,6 +101,28 @@ export const DEFAULT_RPC_LIMITS: RpcLimits = {
   stalledMs: 120_000,
 };
 
+/** A user's share on one worker is not lower than this, so that a few of the longest requests and responses fit. */
+const MIN_WORKER_USER_BYTES = 16 * 1024 * 1024;
+
+/**
+ * The limits of one of `count` worker threads, which share the memory of the server. The main thread applies all limits
+ * to the relayed calls of all workers together, and it alone limits connections.
+ */
+export function workerRpcLimits(given: Partial<RpcLimits>, count: number): RpcLimits {
+  const limits = { ...DEFAULT_RPC_LIMITS, ...given };
+  const share = (total: number, least: number): number => Math.min(total, Math.max(least, Math.ceil(total / count)));
+  return {
+    ...limits,
+    maxConnections: Number.POSITIVE_INFINITY,
+    idleThreshold: Number.POSITIVE_INFINITY,
+    maxCallsPerUser: share(limits.maxCallsPerUser, 1),
+    maxCallBytesPerUser: share(limits.maxCallBytesPerUser, MIN_WORKER_USER_BYTES),
+    maxUnfinishedBytesPerUser: share(limits.maxUnfinishedBytesPerUser, MIN_WORKER_USER_BYTES),
+    maxPendingBytesPerUser: share(limits.maxPendingBytesPerUser, MIN_WORKER_USER_BYTES),
+    maxBufferedBytes: share(limits.maxBufferedBytes, 4 * limits.maxFrameBytes),
+  };
+}
+
 /** The limits of a daemon's RPC port, from its configuration. */
 export function rpcLimitsFrom(config: Config): Partial<RpcLimits> {
   const maxConnections = config.get(options.rpcMaximumConnections);

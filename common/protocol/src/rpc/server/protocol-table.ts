@@ -46,7 +46,7 @@ export class ProtocolTable {
   private readonly versions = new Map<string, number>();
   private readonly entries = new Map<string, Map<string, RpcMethodEntry>>();
   private readonly cachedBytes: (Buffer | null)[] = new Array(CACHE_SLOTS).fill(null);
-  private readonly cachedEntries: (RpcMethodEntry | null)[] = new Array(CACHE_SLOTS).fill(null);
+  private readonly cachedEntries: (RpcMethodEntry | HdfsFailure | null)[] = new Array(CACHE_SLOTS).fill(null);
 
   /** The names of the protocols. */
   get protocols(): Iterable<string> {
@@ -82,6 +82,13 @@ export class ProtocolTable {
     return this;
   }
 
+  /** A method that was added. */
+  entryOf<Methods extends RpcMethodSet>(protocol: Protocol<Methods>, name: keyof Methods & string): RpcMethodEntry {
+    const entry = this.entries.get(protocol.name)?.get(name);
+    assert(entry !== undefined, `${name} has no handler`);
+    return entry;
+  }
+
   /** The methods that are declared to have large requests, of at least this many bytes. */
   methodsAccepting(requestBytes: number): RpcMethodEntry[] {
     const all = [...this.entries.values()].flatMap((methods) => [...methods.values()]);
@@ -96,14 +103,12 @@ export class ProtocolTable {
     name: Name,
     listener: Handler<Methods[Name]>,
   ): void {
-    const methods = this.entries.get(protocol.name);
-    const entry = methods?.get(name);
-    assert(methods !== undefined && entry !== undefined, `${name} has no handler`);
+    const entry = this.entryOf(protocol, name);
     const handle: RpcMethodEntry['handle'] = (call, request) => {
       (listener as RpcMethodEntry['handle'])(call, request);
       entry.handle(call, request);
     };
-    methods.set(name, { ...entry, handle });
+    this.entries.get(protocol.name)?.set(name, { ...entry, handle });
     this.cachedBytes.fill(null);
   }
 
@@ -129,13 +134,12 @@ export class ProtocolTable {
     const cached = this.cachedBytes[slot] as Buffer | null;
     if (cached !== null && sameBytes(cached, buffer, start, length)) {
       reader.offset = end;
-      return this.cachedEntries[slot] as RpcMethodEntry;
+      return this.cachedEntries[slot] as RpcMethodEntry | HdfsFailure;
     }
     const found = this.lookUp(reader, end);
-    if ('handle' in found) {
-      this.cachedBytes[slot] = Buffer.from(buffer.subarray(start, end));
-      this.cachedEntries[slot] = found;
-    }
+    // A refusal is kept too, because a worker's table lacks all the methods that it relays.
+    this.cachedBytes[slot] = Buffer.from(buffer.subarray(start, end));
+    this.cachedEntries[slot] = found;
     return found;
   }
 

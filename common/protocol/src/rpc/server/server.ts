@@ -18,6 +18,7 @@ import type {
   ServiceCaller,
 } from '../../users/index.js';
 import { LoginQueues, type PortAuthRequirements } from '../handshake/index.js';
+import type { RelayWorkerEnd } from '../relay/worker-end.js';
 import { listenForRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
 import { mutualTlsOptions } from '../tls.js';
 import type { RpcCall, RpcMethodEntry } from './call.js';
@@ -41,8 +42,13 @@ export interface RpcServerOptions extends PortAuthRequirements {
   readonly table: ProtocolTable;
   readonly clock: Clock;
   /** By default that of this machine. */
-  readonly network?: Network;
+  readonly network?: Network | undefined;
   readonly limits?: Partial<RpcLimits>;
+  /**
+   * For the server of a worker thread. It relays the calls that its table lacks, and those that fail with
+   * RELAY_TO_MAIN_THREAD. The main thread's server applies `authorize` and `acls`.
+   */
+  readonly relay?: RelayWorkerEnd;
   /** The state id for responses. Without it, responses have none. */
   readonly stateId?: () => number;
   /** With a member's certificate, the port also accepts TLS from other members. */
@@ -53,7 +59,7 @@ export interface RpcServerOptions extends PortAuthRequirements {
    */
   readonly authorize?: ProxyUserAuthorizer;
   /** The service ACLs. Without them, every caller may use every protocol. */
-  readonly acls?: ServiceAcls;
+  readonly acls?: ServiceAcls | undefined;
   /** Records refused callers. Without it, they are reported as malformed requests. */
   readonly failedLogins?: Pick<FailedLoginRecorder, 'record'>;
   /**
@@ -114,8 +120,9 @@ export class RpcServer implements RpcServerContext {
   readonly logins = new LoginQueues();
   /** One reader for all connections. That is enough, because each frame is decoded without a pause. */
   readonly reader = new ByteReader(new Uint8Array(0));
+  readonly network: Network;
+  readonly relay: RelayWorkerEnd | undefined;
   private readonly options: RpcServerOptions;
-  private readonly network: Network;
   private readonly connections = new Set<RpcConnection>();
   /** The connections whose client has not identified itself yet, oldest first. */
   private readonly handshaking = new Set<RpcConnection>();
@@ -137,6 +144,8 @@ export class RpcServer implements RpcServerContext {
     this.options = options;
     this.network = options.network ?? systemNetwork;
     this.acls = options.acls;
+    this.relay = options.relay;
+    this.relay?.report(this.stats);
     this.table = options.table;
     this.clock = options.clock;
     this.traces = options.tracer !== undefined;
@@ -355,10 +364,20 @@ export class RpcServer implements RpcServerContext {
     if (this.connections.size === 0) this.onAllGone?.();
   }
 
-  private accept(wire: RpcSocket, admission: PortAuthRequirements): RpcSocketEvents {
+  /** Used by `RelayMainEnd`: adds a connection whose socket and descriptor belong to a worker. */
+  acceptRelayed(wire: RpcSocket): RpcConnection {
+    return this.add(wire, this.options);
+  }
+
+  private add(wire: RpcSocket, admission: PortAuthRequirements): RpcConnection {
     const connection = new RpcConnection(this, wire, admission);
     this.connections.add(connection);
     this.stats.connections++;
+    return connection;
+  }
+
+  private accept(wire: RpcSocket, admission: PortAuthRequirements): RpcSocketEvents {
+    const connection = this.add(wire, admission);
     this.handshaking.add(connection);
     acceptedConnections.add(connection, connection.clientAddress, () => this.reject(connection));
     return connection;

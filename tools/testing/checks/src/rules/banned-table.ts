@@ -115,7 +115,9 @@ export const ASYNC_BAN_IN_PURE_CODE: BannedCall = {
 };
 
 /** The simulator runs these layers, and it runs no microtasks. */
-export const SIMULATED_LAYERS = ['runtime', 'clients', 'routing', 'federation'].map((name) => `namenode/src/${name}/`);
+export const SIMULATED_LAYERS = ['runtime', 'clients', 'routing', 'federation', 'workers'].map(
+  (name) => `namenode/src/${name}/`,
+);
 export const ASYNC_BAN_IN_SIMULATED_CODE: BannedCall = {
   ...ASYNC_BAN_IN_PURE_CODE,
   instead: 'use a callback or a task (docs/explanation/async-code.md)',

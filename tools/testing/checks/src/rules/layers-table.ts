@@ -101,7 +101,17 @@ export const PURE_MAY_IMPORT: readonly string[] = [
 ];
 
 /** The upper layers of the namenode, from the top down. `node` is above them all. */
-const NAMENODE_LAYERS = ['endpoints', 'federation', 'routing', 'admin', 'active', 'datanodes', 'clients', 'runtime'];
+const NAMENODE_LAYERS = [
+  'endpoints',
+  'workers',
+  'federation',
+  'routing',
+  'admin',
+  'active',
+  'datanodes',
+  'clients',
+  'runtime',
+];
 /** What each of these layers may import besides the layers below it. */
 const NAMENODE_CORE = [
   'generated',

@@ -1,0 +1,274 @@
+// The reads that make up nearly all calls of a cluster. Worker threads serve them too.
+import { ByteReader } from '@rfs/base/bytes';
+import type { Clock } from '@rfs/base/env';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import { failure } from '@rfs/protocol/exceptions';
+import {
+  type DirectoryListingProto,
+  decodeGetListingResponseProto,
+  type GetBlockLocationsResponseProto,
+  type GetListingResponseProto,
+  type HdfsFileStatusProto,
+} from '@rfs/protocol/messages';
+import type { CallContext, ReplySink, RequestOf } from '@rfs/protocol/service';
+import type { LocationPurpose } from '../blocks/index.js';
+import {
+  type Caller,
+  Directory,
+  type FileStatus,
+  fileStatusForPath,
+  getBlocksOfInode,
+  getFileBlocks,
+  getFileInfo,
+  InodeKind,
+  type InodeTree,
+  isReservedRawPath,
+  listEntries,
+  listReservedDirectory,
+  resolveDirectoryForListing,
+  type StateMachine,
+} from '../namespace/index.js';
+import type { Proposer } from '../runtime/index.js';
+import type { AccessTimeUpdater } from './attributes/access-times.js';
+import { type BlockTokenIssuer, NO_BLOCK_TOKENS } from './block-tokens.js';
+import { type CallDeclarations, liveOrSnapshotTreeFor, pathReadCallTraits, replyWith } from './call-declaration.js';
+import type { ClientCallConfig } from './config.js';
+import { redactRealPaths } from './failure-messages.js';
+import { checkAllReplicasReported, type FsckRepairDeps } from './fsck-repair-checks.js';
+import { batchedListing, batchedListingAuditLines, type ListingPageReader } from './listings/batched-listing.js';
+import type { ListingCache } from './listings/listing-cache.js';
+import { checkLastBlockHasLocations, type LocatedBlockDeps, locatedBlocks } from './proto-conversion/located-blocks.js';
+import { toDirectoryListingProto, toFileStatusProto } from './proto-conversion/statuses.js';
+import { DATANODES_RESTARTING_REFUSAL, type ReplicaLocator } from './replica-locator.js';
+import type { DatanodeAvailabilityWaitQueue } from './writes/datanode-wait-queue.js';
+
+/** What every thread has for these reads. */
+export interface FrequentReadDeps {
+  readonly machine: Pick<StateMachine, 'tree' | 'identity' | 'appliedIndex'>;
+  readonly replicas: ReplicaLocator;
+  readonly blockTokens: Pick<BlockTokenIssuer, 'source'>;
+  readonly listingCache: ListingCache;
+  readonly accessTimes: Pick<AccessTimeUpdater, 'touch'>;
+  readonly config: Pick<ClientCallConfig, 'listingLimit' | 'batchedListingLimit'>;
+  readonly poolId: () => string;
+  /** What unusual cases need. On a worker it throws a RowMiss, and the main thread serves the call from its start. */
+  readonly onMainThread: () => MainThreadReadDeps;
+}
+
+interface MainThreadReadDeps extends FsckRepairDeps {
+  readonly proposer: Proposer;
+  readonly datanodeWaits: DatanodeAvailabilityWaitQueue;
+  readonly clock: Clock;
+}
+
+/** How locations are sorted and encoded for this caller. */
+function locationSource(
+  deps: FrequentReadDeps,
+  context: CallContext,
+  withTokens: boolean,
+  purpose: LocationPurpose = 'list',
+  mayWait = false,
+): LocatedBlockDeps {
+  return {
+    poolId: deps.poolId(),
+    tokens: withTokens ? deps.blockTokens.source(context, ['read']) : NO_BLOCK_TOKENS,
+    replicas: deps.replicas.forReader(context.clientAddress, purpose, mayWait),
+  };
+}
+
+/**
+ * Serves getBlockLocations. While all datanodes that store a block are restarting, the call is held until the first one
+ * is back. Otherwise a client that cannot reach any of them gives up on the block, at once or after some tries.
+ *
+ * @param heldSinceMs the time when the call arrived, if it was held
+ */
+function serveLocations(
+  deps: FrequentReadDeps,
+  request: RequestOf<'getBlockLocations'>,
+  context: CallContext,
+  caller: Caller,
+  sink: ReplySink<GetBlockLocationsResponseProto>,
+  resume: (step: () => void) => void,
+  heldSinceMs?: number,
+): void {
+  const { src, offset, length, rfsIfVersion, rfsAllowsAppends } = request;
+  const tree = liveOrSnapshotTreeFor(deps, src);
+  const found = getFileBlocks(tree, caller, src, offset, length, rfsIfVersion, rfsAllowsAppends);
+  if (isFailure(found)) {
+    sink.fail(found);
+    return;
+  }
+  if (request.rfsIsRepair === true) {
+    const main = deps.onMainThread();
+    // Readers and datanodes report damaged replicas only to the leader.
+    const refusal = main.proposer.leading
+      ? checkAllReplicasReported(main, found)
+      : failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.');
+    const located = refusal ?? locatedBlocks(locationSource(deps, context, true, 'repair', true), found);
+    replyWith(sink, located, (locations) => ({ locations }));
+    return;
+  }
+  // A reader requests a few blocks at a time. A checksum or a tool requests an unlimited length.
+  const purpose = length < Number.MAX_SAFE_INTEGER ? 'read' : 'list';
+  let located = locatedBlocks(locationSource(deps, context, true, purpose, true), found);
+  if (located === DATANODES_RESTARTING_REFUSAL) {
+    const { clock, datanodeWaits } = deps.onMainThread();
+    const arrivedMs = heldSinceMs ?? clock.monotonicMs();
+    const again = () => resume(() => serveLocations(deps, request, context, caller, sink, resume, arrivedMs));
+    if (datanodeWaits.retryLater(context, arrivedMs, again)) return;
+    located = locatedBlocks(locationSource(deps, context, true), found);
+  }
+  if (!tree.isSnapshot) deps.accessTimes.touch(found.file);
+  if (!isFailure(located) && !located.isLastBlockComplete && found.last !== undefined)
+    located = checkLastBlockHasLocations(deps.onMainThread().blocks, found.last.id, located) ?? located;
+  if (isFailure(located)) sink.fail(located);
+  else sink.reply({ locations: located });
+}
+
+/** A status with the file's blocks, for getListing(needLocation) and getLocatedFileInfo. */
+function locatedStatus(tree: InodeTree, source: LocatedBlockDeps, status: FileStatus): HdfsFileStatusProto | Failure {
+  if (status.kind !== InodeKind.FILE) return toFileStatusProto(status);
+  const found = getBlocksOfInode(tree, status.id);
+  if (found === undefined) return toFileStatusProto(status);
+  const located = locatedBlocks(source, found, status);
+  return isFailure(located) ? located : toFileStatusProto(status, located);
+}
+
+/** The listing of a path without an inode. Only `/.reserved` has one. */
+function listingWithoutInode({ machine }: FrequentReadDeps, path: string): DirectoryListingProto | undefined {
+  const entries = listReservedDirectory(machine.tree, path, machine.identity?.creationTimeMs ?? 0);
+  return entries && toDirectoryListingProto({ entries, remaining: 0 });
+}
+
+/**
+ * A page of the directory at `path` that starts after the name `after`, or a file's own entry. A page with locations
+ * ends when it has as many replicas as the allowed number of entries (FSDirStatAndListingOp).
+ */
+function page(
+  deps: FrequentReadDeps,
+  context: CallContext,
+  tree: InodeTree,
+  path: string,
+  found: Directory | FileStatus,
+  after: string,
+  located: boolean,
+): DirectoryListingProto | Failure {
+  const limit = deps.config.listingLimit;
+  const { entries, remaining } =
+    found instanceof Directory
+      ? listEntries(tree, found, after, limit, located ? limit : undefined)
+      : { entries: [found], remaining: 0 };
+  // Listings have no tokens, because listing does not imply read access.
+  const source = located ? locationSource(deps, context, false) : undefined;
+  const partialListing: HdfsFileStatusProto[] = [];
+  for (const listed of entries) {
+    const status = fileStatusForPath(path, listed);
+    const entry = source === undefined ? toFileStatusProto(status) : locatedStatus(tree, source, status);
+    if (isFailure(entry)) return entry;
+    partialListing.push(entry);
+  }
+  return { partialListing, remainingEntries: remaining };
+}
+
+/** Responds with a page without locations. It is encoded once, and cached until an entry changes. */
+function servePage(
+  deps: FrequentReadDeps,
+  directory: Directory,
+  after: string,
+  sink: ReplySink<GetListingResponseProto>,
+): void {
+  const { listingCache, machine, config } = deps;
+  const { bytes } =
+    listingCache.get(directory, after) ??
+    listingCache.put(directory, after, listEntries(machine.tree, directory, after, config.listingLimit));
+  if (sink.replyBytes !== undefined) sink.replyBytes(bytes, deps.machine.appliedIndex);
+  else sink.reply(decodeGetListingResponseProto(new ByteReader(bytes), bytes.length));
+}
+
+export const frequentReadCalls = {
+  getFileInfo: {
+    ...pathReadCallTraits('getfileinfo'),
+    onWorkers: { needsLocations: () => false },
+    handler: (deps, request, _context, caller, sink) => {
+      const status = getFileInfo(liveOrSnapshotTreeFor(deps, request.src), caller, request.src);
+      if (isFailure(status)) sink.fail(status);
+      else sink.reply({ fs: status === undefined ? undefined : toFileStatusProto(status) });
+    },
+  },
+  getFileLinkInfo: {
+    ...pathReadCallTraits('getfileinfo'),
+    onWorkers: { needsLocations: () => false },
+    handler: (deps, request, _context, caller, sink) => {
+      const status = getFileInfo(liveOrSnapshotTreeFor(deps, request.src), caller, request.src, false);
+      if (isFailure(status)) sink.fail(status);
+      else sink.reply({ fs: status === undefined ? undefined : toFileStatusProto(status) });
+    },
+  },
+  getLocatedFileInfo: {
+    route: 'LOCATIONS',
+    target: ({ src = '' }) => ({ path: src, reach: 'ENTRY' }),
+    audit: { command: ({ needBlockToken }) => (needBlockToken ? 'open' : 'getfileinfo'), source: ({ src }) => src },
+    onWorkers: { needsLocations: () => true },
+    handler: (deps, request, context, caller, sink) => {
+      const path = request.src ?? '';
+      const tree = liveOrSnapshotTreeFor(deps, path);
+      const status = getFileInfo(tree, caller, path);
+      if (isFailure(status)) sink.fail(status);
+      else if (status === undefined) sink.reply({ fs: undefined });
+      else {
+        const mayRead = request.needBlockToken === true && !isFailure(getFileBlocks(tree, caller, path, 0, 0));
+        replyWith(sink, locatedStatus(tree, locationSource(deps, context, mayRead), status), (fs) => ({ fs }));
+      }
+    },
+  },
+  getBlockLocations: {
+    ...pathReadCallTraits('open', 'LOCATIONS'),
+    onWorkers: { needsLocations: () => true },
+    handler: (deps, request, context, caller, sink, resume) => {
+      const { src, offset, length } = request;
+      if (offset < 0 || length < 0) {
+        const what = offset < 0 ? 'offset' : 'length';
+        sink.fail(failure('IllegalArgumentException', `Negative ${what} is not supported. File: ${src}`));
+        return;
+      }
+      serveLocations(deps, request, context, caller, sink, resume);
+    },
+  },
+  getListing: {
+    ...pathReadCallTraits('listStatus', 'LOCATIONS'),
+    onWorkers: { needsLocations: ({ needLocation }) => needLocation },
+    handler: (deps, request, context, caller, sink) => {
+      const tree = liveOrSnapshotTreeFor(deps, request.src);
+      const found = resolveDirectoryForListing(tree, caller, request.src);
+      if (isFailure(found)) sink.fail(found);
+      else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
+      else {
+        const after = Buffer.from(request.startAfter).toString('utf8');
+        const { src, needLocation } = request;
+        const isCached = found instanceof Directory && !needLocation && !tree.isSnapshot && !isReservedRawPath(src);
+        if (isCached) servePage(deps, found, after, sink);
+        else replyWith(sink, page(deps, context, tree, src, found, after, needLocation), (dirList) => ({ dirList }));
+      }
+    },
+  },
+  getBatchedListing: {
+    route: 'LOCATIONS',
+    target: 'ALL',
+    audit: { command: 'listStatus', lines: batchedListingAuditLines },
+    onWorkers: { needsLocations: ({ needLocation }) => needLocation },
+    handler: (deps, request, context, caller, sink) => {
+      const list: ListingPageReader = (path, after) => {
+        const tree = liveOrSnapshotTreeFor(deps, path);
+        const found = resolveDirectoryForListing(tree, caller, path);
+        if (isFailure(found)) return redactRealPaths(found, path, caller.user);
+        if (found === undefined) return listingWithoutInode(deps, path);
+        return page(deps, context, tree, path, found, after, request.needLocation);
+      };
+      replyWith(
+        sink,
+        batchedListing(request, deps.config.batchedListingLimit, deps.config.listingLimit, list),
+        (found) => found,
+      );
+    },
+  },
+} satisfies CallDeclarations<FrequentReadDeps>;

@@ -1,0 +1,124 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import type { Lifecycle } from '@rfs/base/lifecycle';
+import { type Network, systemNetwork } from '@rfs/base/network';
+import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
+import { type PoolWorker, RecordChannel, WorkerPool } from '@rfs/base/threads';
+import { protocols, RelayMainEnd, type RpcMethodEntry, type RpcServer } from '@rfs/protocol/rpc';
+import { WORKER_METHODS, WorkerHub } from '../../workers/index.js';
+import type { NamenodeCore } from '../core.js';
+import type { NamenodeEnv } from '../env.js';
+import type { NamenodeServices } from '../services/open-services.js';
+import { postRecords, type RpcMainThreadCalls, type RpcWorkerCalls, type RpcWorkerData } from './worker-calls.js';
+
+/** The main thread needs one core, and the store's writer, the garbage collector and the kernel share another. */
+const RESERVED_CORES = 2;
+/** A single worker would be nearly as busy as the main thread is without it. */
+const MIN_DEFAULT_WORKERS = 2;
+/** The main thread cannot keep more of them busy. */
+const MAX_DEFAULT_WORKERS = 8;
+/** By default there is at most one worker for this much memory, of which it needs about a fifth. */
+const MEMORY_PER_WORKER_BYTES = 1 << 30;
+
+/** The number of RPC workers: rfs.namenode.rpc.workers, or else what suits the machine. */
+export function rpcWorkerCount(config: Config, cores = usableCores()): number {
+  const fitting = Math.min(cores - RESERVED_CORES, maxWorkersForMemory(MEMORY_PER_WORKER_BYTES), MAX_DEFAULT_WORKERS);
+  return config.get(options.rpcWorkers) ?? (fitting < MIN_DEFAULT_WORKERS ? 0 : fitting);
+}
+
+/** The worker threads that own the connections of the RPC ports. */
+export interface RpcWorkers {
+  /** Its ports hand their connections to the workers. */
+  readonly network: Network;
+  /** Connects the workers with the server that was opened on `network`. They serve nobody before that. */
+  serve(server: RpcServer): void;
+}
+
+/** Starts the workers, which must be closed after the server. Undefined if there are none. Throws StartRefused. */
+export async function startRpcWorkers(
+  config: Config,
+  { clock, log, defer }: NamenodeEnv,
+  { machine, state, secret, metrics, nodeMetrics }: NamenodeCore,
+  { services, callers, failedLogins, audit, auditDecision }: NamenodeServices,
+  lifecycle: Lifecycle,
+): Promise<RpcWorkers | undefined> {
+  const count = rpcWorkerCount(config);
+  if (count === 0) return undefined;
+  const { callQueue, router } = services.routing;
+  let server: RpcServer | undefined;
+  const entries = new Map<string, RpcMethodEntry>();
+  const hub = new WorkerHub({
+    machine,
+    store: {
+      location: () => (typeof state.location === 'string' ? state.location : undefined),
+      // The store reports its own errors.
+      flush: () => state.store.whenDurable(() => undefined),
+    },
+    clock,
+    callers,
+    callQueue,
+    router,
+    replicas: services.clients.replicas,
+    accessTimes: services.clients.accessTimes,
+    topCalls: services.activity.calls,
+    onCall: (method, tookMs, failed) => nodeMetrics.onCall(entries.get(method)!, tookMs, failed),
+    writeAuditLine: audit?.append,
+    auditDecision,
+  });
+  services.watchApplied(hub.publish);
+
+  // A client may connect to the first port before the last one is open.
+  const untilServing: (() => void)[] = [];
+  const whenServing = (action: () => void): void => void (server === undefined ? untilServing.push(action) : action());
+  const disconnects = new Map<PoolWorker<RpcWorkerCalls>, () => void>();
+  const connect = (worker: PoolWorker<RpcWorkerCalls>, channel: RecordChannel): void => {
+    const relay = new RelayMainEnd(server!, channel);
+    const link = hub.link(channel, (connectionId, method, nowMs) =>
+      relay.admit(connectionId, entries.get(method)!, nowMs),
+    );
+    disconnects.set(worker, () => {
+      disconnects.delete(worker);
+      link.close();
+      relay.close();
+    });
+  };
+  const pool = await lifecycle.open(
+    'rpc workers',
+    () =>
+      WorkerPool.start<RpcMainThreadCalls, RpcWorkerCalls>({
+        entry: new URL('./rpc-worker.js', import.meta.url),
+        count,
+        config,
+        clock,
+        log,
+        metrics,
+        data: (): RpcWorkerData => ({
+          secret: config.get(options.blockTokens) ? secret.text : undefined,
+          callQueue: callQueue.settings,
+          auditsDecisions: auditDecision !== undefined,
+        }),
+        calls: (worker) => {
+          const channel = new RecordChannel({ clock, defer, post: postRecords(worker.channel) });
+          whenServing(() => connect(worker, channel));
+          return {
+            records: (bytes, values) => whenServing(() => channel.receive(bytes, values)),
+            verifyToken: (identifier) => new Promise((done) => services.tokens.verify(identifier, done)),
+            loginFailed: (login) => failedLogins.record(login),
+          };
+        },
+        onLost: (worker) => whenServing(() => disconnects.get(worker)?.()),
+      }),
+    async (opened) => {
+      await opened.close();
+      for (const disconnect of disconnects.values()) disconnect();
+    },
+  );
+  let ports = 0;
+  return {
+    network: { ...systemNetwork, listen: (address) => pool.listen(address, String(ports++)) },
+    serve(opened) {
+      server = opened;
+      for (const method of WORKER_METHODS) entries.set(method, opened.table.entryOf(protocols.client, method));
+      for (const action of untilServing.splice(0)) action();
+    },
+  };
+}
