@@ -35,11 +35,14 @@ const NO_POLICIES = failure(
 
 /** Prepares the calls to which access policies apply. */
 export class AccessPolicyGate {
+  /** Also takes the decisions of worker threads. */
+  readonly audit: AccessPolicyGateDeps['audit'];
   private readonly deps: AccessPolicyGateDeps;
   private readonly nowMs: () => number;
 
   constructor(deps: AccessPolicyGateDeps) {
     this.deps = deps;
+    this.audit = deps.audit;
     this.nowMs = () => deps.clock.nowMs();
   }
 

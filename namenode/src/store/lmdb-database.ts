@@ -9,12 +9,14 @@ import { nativeAddon, open, type RootDatabase, type Transaction } from 'lmdb';
  * memory, so that nothing has to be allocated.
  */
 class RangeCodecs {
+  beforeVisit: () => void = () => undefined;
   /** The row buffers. A visitor may start a nested visit, which needs a buffer of its own. */
   private readonly rows: ReusedRow[] = [];
   private depth = 0;
   private row = new ReusedRow();
 
   begin(): void {
+    this.beforeVisit();
     this.rows[this.depth++] = this.row;
     this.row = this.rows[this.depth] ?? new ReusedRow();
   }

@@ -44,13 +44,19 @@ export function openLmdbView(directory: string): StoreSnapshot | undefined {
   return openLmdbViews(directory)?.open();
 }
 
-/** Like `openLmdbView`, for a thread that opens one view after another. */
-export function openLmdbViews(directory: string): StoreViews | undefined {
+/**
+ * Like `openLmdbView`, for a thread that opens one view after another.
+ * @param beforeNativeObject is called before lmdb creates a cursor, a transaction or a database
+ */
+export function openLmdbViews(directory: string, beforeNativeObject = (): void => undefined): StoreViews | undefined {
   if (!existsSync(join(directory, LMDB_FILE))) return undefined;
+  beforeNativeObject();
   const database = openLmdbDatabase(directory);
+  database.encoder.beforeVisit = beforeNativeObject;
   const noRows = new WriteBuffer();
   return {
     open: () => {
+      beforeNativeObject();
       database.resetReadTxn();
       return verifiedStoreSnapshot(new LmdbSnapshot(database, noRows, new Set()));
     },

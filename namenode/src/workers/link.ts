@@ -6,9 +6,9 @@ import { RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
 import type { CallContext, Identity, ReplySink } from '@rfs/protocol/service';
 import type { TopCalls } from '../admin/index.js';
 import type {
-  AccessPolicyGateDeps,
   AccessTimeUpdater,
   AuditedOperation,
+  AuditLog,
   BlockReplicas,
   CallerResolver,
   ReplicaLocator,
@@ -52,9 +52,7 @@ export interface WorkerLinkDeps {
   readonly topCalls: TopCalls;
   /** Gets the calls that workers have completed. */
   readonly onCall: (method: WorkerMethod, tookMs: number, failed: boolean) => void;
-  /** Get the audit records of workers that are told to make them. */
-  readonly writeAuditLine: ((line: string) => void) | undefined;
-  readonly auditDecision: AccessPolicyGateDeps['audit'];
+  readonly audit: AuditLog | undefined;
 }
 
 /** Returns the caller if a worker's connection may make this call now. See `RelayMainEnd.admit`. */
@@ -111,9 +109,9 @@ export class WorkerLink {
     });
     channel.on(WorkerRecord.SAMPLE, () => topCalls.addSample(...channel.attached<Parameters<TopCalls['addSample']>>()));
     channel.on(WorkerRecord.ACCESSED, (reader) => deps.accessTimes.addRemote([reader.varint64()]));
-    channel.on(WorkerRecord.AUDIT_LINE, (reader) => deps.writeAuditLine!(reader.utf8(reader.varint32())));
+    channel.on(WorkerRecord.AUDIT_LINE, (reader) => deps.audit!.append(reader.utf8(reader.varint32())));
     channel.on(WorkerRecord.DECISION, () =>
-      deps.auditDecision!(...channel.attached<[AuditedOperation, AccessDecision]>()),
+      deps.callers.gate!.audit!(...channel.attached<[AuditedOperation, AccessDecision]>()),
     );
     channel.on(WorkerRecord.QUEUE_USAGE, () => {
       const usage = channel.attached<CallQueueUsage>();

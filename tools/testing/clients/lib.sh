@@ -23,6 +23,9 @@ INTERRUPTED=130
 # A script that makes a daemon refuse to start or to go on, with exit code 1, sets this.
 daemons_may_exit=
 
+# Test machines are too small for the namenode's worker threads to be on by default.
+export RFS_NAMENODE_RPC_WORKERS=${RFS_NAMENODE_RPC_WORKERS:-2}
+
 # DATA_PORT=encrypted runs a script with block tokens, and with AES on the data port.
 data_port=()
 [ "${DATA_PORT:-}" != encrypted ] || data_port=(dfs.block.access.token.enable=true dfs.encrypt.data.transfer=true

@@ -1,5 +1,6 @@
 import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { acceptedConnections } from '../connections/index.js';
+import type { Clock } from '../env/index.js';
 import type { Logger } from '../log/index.js';
 import { SocketDescriptor } from '../system/index.js';
 import { ThreadChannel } from './channel.js';
@@ -9,6 +10,7 @@ import {
   type PoolWorkerData,
   WORKER_CONNECTION_COUNT_SLOT,
   WORKER_HEARTBEAT_COUNT_SLOT,
+  WORKER_STOPPING_SLOT,
   WORKER_THREAD_ID_SLOT,
   type WorkerToPoolCalls,
 } from './protocol.js';
@@ -38,6 +40,8 @@ interface ThreadOptions {
   readonly errors?: ErrorClassesByName;
   readonly resourceLimits?: ResourceLimits;
   readonly log: Logger;
+  readonly clock: Clock;
+  readonly parkingMs?: number;
 }
 
 /** The main thread's side of one worker: the thread, and the connections that it has. */
@@ -53,7 +57,8 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   /** The worker's metrics from its last response. */
   metricsText = '';
   private readonly thread: Worker;
-  private readonly counters = new Int32Array(new SharedArrayBuffer(3 * Int32Array.BYTES_PER_ELEMENT));
+  private readonly counters = new Int32Array(new SharedArrayBuffer(4 * Int32Array.BYTES_PER_ELEMENT));
+  private readonly options: ThreadOptions;
   private readonly log: Logger;
   private readonly onLost: (cause: unknown) => void;
   private readonly handed = new Map<number, SocketDescriptor>();
@@ -70,6 +75,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   /** @param onLost is called at most once, and not after `stop` */
   constructor(options: ThreadOptions, start: Omit<PoolWorkerData, 'counters'>, onLost: (cause: unknown) => void) {
     this.index = start.index;
+    this.options = options;
     this.log = options.log.child({ worker: start.index });
     this.onLost = onLost;
     const workerData: PoolWorkerData = { ...start, counters: this.counters };
@@ -161,13 +167,21 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     this.onLost(cause);
   }
 
+  /** See `WorkerContext.parkIfStopping`. */
+  park(): void {
+    Atomics.store(this.counters, WORKER_STOPPING_SLOT, 1);
+  }
+
   /** Terminates the thread. Its connections are shut down immediately, even if it hangs in a system call. */
   stop(cause: unknown): void {
     if (this.isStopped) return;
     this.isStopped = true;
     this.settleStart.reject(cause);
     this.control.close(`worker ${this.index} has exited`);
-    void this.thread.terminate();
+    const { clock, parkingMs } = this.options;
+    this.park();
+    if (parkingMs === undefined) void this.thread.terminate();
+    else clock.setTimer(parkingMs, () => void this.thread.terminate());
     for (const descriptor of this.handed.values()) descriptor.shutDownIfOpen();
     for (const connection of this.counted.values()) acceptedConnections.remove(connection);
   }

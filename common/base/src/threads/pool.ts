@@ -34,6 +34,8 @@ export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
   readonly hangTimeoutMs?: number;
   /** How long a worker may take to close its lifecycle. */
   readonly closeTimeoutMs?: number;
+  /** How long a worker may take to reach `WorkerContext.parkIfStopping` before it is terminated. By default no time. */
+  readonly parkingMs?: number;
 }
 
 const HANG_TIMEOUT_MS = 30_000;
@@ -74,6 +76,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     );
     metrics.measureTotal('rfs_workers_lost_total', 'Worker threads that died or hung', () => this.lostCount);
     metrics.include(() => this.metricsTexts());
+    if (options.parkingMs !== undefined) process.once('exit', this.parkAll);
     config.onAdopt((key) => {
       for (const { control } of this.threads) control.notify('pool.adopt', key, config.snapshot());
     });
@@ -147,6 +150,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   /** Lets each worker close its lifecycle, and terminates the threads. */
   async close(): Promise<void> {
     this.state = 'closed';
+    process.off('exit', this.parkAll);
     this.watchdog?.stop();
     for (const timer of this.timers) timer.cancel();
     const closing = [...this.threads].map(async (thread) => {
@@ -157,6 +161,12 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     });
     await Promise.all(closing);
   }
+
+  /** An exit of the process terminates its threads too. */
+  private readonly parkAll = (): void => {
+    for (const thread of this.threads) thread.park();
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, this.options.parkingMs);
+  };
 
   private handOverDescriptor(descriptor: number, kind: string, worker: PoolWorker<WorkerCalls> | undefined): void {
     const thread = worker as WorkerThread<WorkerCalls>;

@@ -10,7 +10,7 @@ export interface PoolWorkerData {
   readonly logs: { readonly debug: boolean; readonly info: boolean };
   readonly heartbeatMs: number;
   readonly closeTimeoutMs: number;
-  /** Shared memory with the cells HEARTBEATS, TAKEN and WORKER_THREAD_ID_SLOT. Only the worker writes there. */
+  /** Shared memory with the cells below. The pool writes the last, and the worker the others. */
   readonly counters: Int32Array;
 }
 
@@ -18,6 +18,8 @@ export const WORKER_HEARTBEAT_COUNT_SLOT = 0;
 /** The number of connections that the worker has taken. */
 export const WORKER_CONNECTION_COUNT_SLOT = 1;
 export const WORKER_THREAD_ID_SLOT = 2;
+/** 1 once the thread is about to be terminated. */
+export const WORKER_STOPPING_SLOT = 3;
 
 /** What the pool calls in each worker. */
 export interface PoolToWorkerCalls {

@@ -15,6 +15,7 @@ import {
   type PoolWorkerData,
   WORKER_CONNECTION_COUNT_SLOT,
   WORKER_HEARTBEAT_COUNT_SLOT,
+  WORKER_STOPPING_SLOT,
   WORKER_THREAD_ID_SLOT,
   type WorkerToPoolCalls,
 } from './protocol.js';
@@ -36,6 +37,11 @@ export interface WorkerContext<MainCalls, Data> {
   readonly lifecycle: Lifecycle;
   /** Adds what `read` returns to each line of the log, such as the id of the current trace. */
   addLogFacts(read: () => LogFields): void;
+  /**
+   * Never returns if the thread is about to be terminated. Call it before native code that aborts the process if its
+   * thread is terminated there, and set `WorkerPoolOptions.parkingMs`.
+   */
+  parkIfStopping(): void;
 }
 
 /** A connection that the main thread has accepted. Nothing was read from it. */
@@ -89,6 +95,9 @@ export async function runWorker<MainCalls, WorkerCalls extends object, Data = un
       main: pool as ThreadChannel<unknown> as ThreadChannel<MainCalls>,
       addLogFacts: (read) => {
         readFacts = read;
+      },
+      parkIfStopping: () => {
+        if (Atomics.load(counters, WORKER_STOPPING_SLOT) === 1) Atomics.wait(counters, WORKER_STOPPING_SLOT, 1);
       },
     });
     const own: PoolToWorkerCalls = {

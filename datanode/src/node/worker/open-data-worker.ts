@@ -15,7 +15,7 @@ interface DataWorkerEnv extends ThreadPlatform, Pick<DatanodeEnv, 'clock' | 'tra
 
 /** Builds the data path of one worker thread. It is closed with the lifecycle of `context`. */
 export async function openDataWorker(
-  context: Omit<DatanodeWorkerContext, 'metrics' | 'addLogFacts'>,
+  context: Omit<DatanodeWorkerContext, 'metrics' | 'addLogFacts' | 'parkIfStopping'>,
   { clock, tracer, network, transferNetwork, diskCalls }: DataWorkerEnv,
 ): Promise<DataWorker> {
   const { config, log, lifecycle, main, data, count: workers } = context;

@@ -56,7 +56,7 @@ function setUp() {
       connections: 3,
       connectionsByUser: { ann: 3 },
       connectionsRefused: 0,
-      queue: { length: 0, total: () => 0 },
+      queue: { lengthOnWorkers: 0, length: 0, total: () => 0 },
       callsInFlight: 1,
       receivedBytes: 8,
       sentBytes: 9,

@@ -19,7 +19,7 @@ import {
 } from '@rfs/protocol/users';
 import { TrashEmptier, TrashProvisioner } from '../../active/index.js';
 import { MetaSaveDirectory } from '../../admin/index.js';
-import { AccessPolicyGate, type AccessPolicyGateDeps, type AuditLog, CallerResolver } from '../../clients/index.js';
+import { AccessPolicyGate, type AuditLog, CallerResolver } from '../../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../../datanodes/index.js';
 import { createLocalSettingsRefresh } from '../../endpoints/index.js';
 import type { NamenodeProcessControl } from '../../federation/index.js';
@@ -47,8 +47,6 @@ export interface NamenodeServices {
   readonly hosts: HostManager;
   /** Undefined when there is no audit log. */
   readonly audit: AuditLog | undefined;
-  /** Undefined when the decisions of the access policies are not audited. */
-  readonly auditDecision: AccessPolicyGateDeps['audit'];
   readonly impersonation: Impersonation;
   readonly acls: ServiceAcls;
   readonly refresh: RefreshAuthSettings;
@@ -185,7 +183,6 @@ export async function openServices(
     callers,
     hosts,
     audit,
-    auditDecision: policies?.audit,
     impersonation,
     acls,
     refresh,

@@ -19,6 +19,7 @@ import type { FederationLayer } from '../../federation/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import { readUserRateLimits } from '../../routing/index.js';
 import { CooperativeScheduler } from '../../runtime/index.js';
+import { WorkerHub, type WorkerHubDeps } from '../../workers/index.js';
 import { CallPath } from './call-path.js';
 import {
   type ActiveLayer,
@@ -64,6 +65,7 @@ export class Services {
   /** The services that must be closed. */
   readonly background: readonly Background[];
   private readonly periodicJobs: readonly PeriodicTask[];
+  private readonly deps: ServiceDeps;
   private readonly blocks: BlockManager;
   private readonly catchUp: LogCatchUpWaiter;
   private readonly loaderPace: BlockMapLoaderPacing;
@@ -120,6 +122,7 @@ export class Services {
       stepRows: BLOCK_MAP_LOADER_STEP_ROWS,
     };
 
+    this.deps = deps;
     this.machine = machine;
     this.blocks = blocks;
     this.runtime = runtime;
@@ -179,6 +182,29 @@ export class Services {
   /** True if the block map reflects the applied state. It learns of a state transfer only after the store has changed. */
   get canSaveBlockMap(): boolean {
     return this.loadedAfterReplacements === this.machine.replacementCount && this.blocks.savedMap.canEncode;
+  }
+
+  /** Prepares the main thread for worker threads. */
+  openWorkerHub(store: WorkerHubDeps['store'], onCall: WorkerHubDeps['onCall']): WorkerHub {
+    const { machine, clock, callers, audit } = this.deps;
+    const { callQueue, router } = this.routing;
+    const { replicas, accessTimes } = this.clients;
+    const topCalls = this.activity.calls;
+    const hub = new WorkerHub({
+      machine,
+      store,
+      clock,
+      callers,
+      callQueue,
+      router,
+      replicas,
+      accessTimes,
+      topCalls,
+      onCall,
+      audit,
+    });
+    this.watchApplied(hub.publish);
+    return hub;
   }
 
   /** Calls `listener` each time that more of the log was applied. */

@@ -24,7 +24,7 @@ import { postRecords, type RpcMainThreadCalls, type RpcWorkerCalls, type RpcWork
 async function start(
   context: WorkerContext<RpcMainThreadCalls, RpcWorkerData>,
 ): Promise<WorkerService<RpcWorkerCalls>> {
-  const { count, data, main, config, log, metrics, lifecycle } = context;
+  const { index, count, data, main, config, log, metrics, lifecycle } = context;
   const tracer = openTracer(config, { service: 'rfs-namenode', clock, random: systemRandom(), report: log.warn });
   if (tracer !== undefined) lifecycle.add('traces', () => tracer.close());
   const defer = systemNetwork.atEndOfIteration;
@@ -35,7 +35,7 @@ async function start(
     clock,
     defer,
     logger: log,
-    openViews: openLmdbViews,
+    openViews: (directory) => openLmdbViews(directory, context.parkIfStopping),
     maxDirectories: MAX_CACHED_DIRECTORIES,
     config: serviceConfig(config),
     callQueue: data.callQueue,
@@ -72,10 +72,9 @@ async function start(
       hasEnded: () => false,
     },
   });
-  const served = metrics.counter(
-    'rfs_worker_reads_total',
-    'Reads that RPC workers have served instead of the main thread',
-  );
+  const served = metrics
+    .counters('rfs_worker_reads_total', 'Reads that an RPC worker has served instead of the main thread', 'worker')
+    .of(String(index));
   const server = await openRpcPort(log, {
     ...port,
     table,
@@ -86,7 +85,7 @@ async function start(
     limits: workerRpcLimits(port.limits, count),
     stateId: () => reads.stateId,
     onCall: ({ name }, tookMs, failed) => {
-      served.inc();
+      served.count++;
       reads.completed(name as WorkerMethod, tookMs, failed);
     },
   });

@@ -4,7 +4,7 @@ import { type Network, systemNetwork } from '@rfs/base/network';
 import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { type PoolWorker, RecordChannel, WorkerPool } from '@rfs/base/threads';
 import { protocols, RelayMainEnd, type RpcMethodEntry, type RpcServer } from '@rfs/protocol/rpc';
-import { WORKER_METHODS, WorkerHub } from '../../workers/index.js';
+import { WORKER_METHODS } from '../../workers/index.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../services/open-services.js';
@@ -18,6 +18,9 @@ const MIN_DEFAULT_WORKERS = 2;
 const MAX_DEFAULT_WORKERS = 8;
 /** By default there is at most one worker for this much memory, of which it needs about a fifth. */
 const MEMORY_PER_WORKER_BYTES = 1 << 30;
+
+/** Terminating a thread while LMDB opens a cursor or a transaction aborts the process. */
+const PARKING_MS = 200;
 
 /** The number of RPC workers: rfs.namenode.rpc.workers, or else what suits the machine. */
 export function rpcWorkerCount(config: Config, cores = usableCores()): number {
@@ -37,34 +40,22 @@ export interface RpcWorkers {
 export async function startRpcWorkers(
   config: Config,
   { clock, log, defer }: NamenodeEnv,
-  { machine, state, secret, metrics, nodeMetrics }: NamenodeCore,
-  { services, callers, failedLogins, audit, auditDecision }: NamenodeServices,
+  { state, secret, metrics, nodeMetrics }: NamenodeCore,
+  { services, callers, failedLogins }: NamenodeServices,
   lifecycle: Lifecycle,
 ): Promise<RpcWorkers | undefined> {
   const count = rpcWorkerCount(config);
   if (count === 0) return undefined;
-  const { callQueue, router } = services.routing;
   let server: RpcServer | undefined;
   const entries = new Map<string, RpcMethodEntry>();
-  const hub = new WorkerHub({
-    machine,
-    store: {
-      location: () => (typeof state.location === 'string' ? state.location : undefined),
-      // The store reports its own errors.
-      flush: () => state.store.whenDurable(() => undefined),
-    },
-    clock,
-    callers,
-    callQueue,
-    router,
-    replicas: services.clients.replicas,
-    accessTimes: services.clients.accessTimes,
-    topCalls: services.activity.calls,
-    onCall: (method, tookMs, failed) => nodeMetrics.onCall(entries.get(method)!, tookMs, failed),
-    writeAuditLine: audit?.append,
-    auditDecision,
-  });
-  services.watchApplied(hub.publish);
+  const store = {
+    location: () => (typeof state.location === 'string' ? state.location : undefined),
+    // The store reports its own errors.
+    flush: () => state.store.whenDurable(() => undefined),
+  };
+  const hub = services.openWorkerHub(store, (method, tookMs, failed) =>
+    nodeMetrics.onCall(entries.get(method)!, tookMs, failed),
+  );
 
   // A client may connect to the first port before the last one is open.
   const untilServing: (() => void)[] = [];
@@ -87,14 +78,15 @@ export async function startRpcWorkers(
       WorkerPool.start<RpcMainThreadCalls, RpcWorkerCalls>({
         entry: new URL('./rpc-worker.js', import.meta.url),
         count,
+        parkingMs: PARKING_MS,
         config,
         clock,
         log,
         metrics,
         data: (): RpcWorkerData => ({
           secret: config.get(options.blockTokens) ? secret.text : undefined,
-          callQueue: callQueue.settings,
-          auditsDecisions: auditDecision !== undefined,
+          callQueue: services.routing.callQueue.settings,
+          auditsDecisions: callers.gate?.audit !== undefined,
         }),
         calls: (worker) => {
           const channel = new RecordChannel({ clock, defer, post: postRecords(worker.channel) });

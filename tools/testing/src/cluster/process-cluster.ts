@@ -141,7 +141,7 @@ export class ProcessCluster {
   private lostWorkers(): string[] {
     const { logs } = this;
     return (existsSync(logs) ? readdirSync(logs) : [])
-      .filter((name) => /^(datanode\d+|s3)\.log$/.test(name))
+      .filter((name) => /^(.*(name|data)node\d+|spare\d+|s3)\.log$/.test(name))
       .flatMap((name) => readFileSync(join(logs, name), 'utf8').split('\n'))
       .filter((line) => line.includes('a worker thread is lost'));
   }

@@ -34,7 +34,7 @@ export async function runLostWorkerScenario(fault: 'dies' | 'hangs'): Promise<vo
   const ports = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
   const words = ['--conf', cluster.description.conf, '--data-dir', join(root, 'data'), ...ports];
   const datanode = new DaemonProcess('datanode', [...words, '-D', 'dfs.heartbeat.interval=200ms'], {
-    NODE_OPTIONS: `--import ${new URL('./failing-workers.fixture.js', import.meta.url)}`,
+    NODE_OPTIONS: `--import ${new URL('../cluster/failing-workers.fixture.js', import.meta.url)}`,
     FAULT_FILE: join(root, 'fault'),
     RFS_DATANODE_WORKERS: '1',
   });

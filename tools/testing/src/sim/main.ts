@@ -18,6 +18,7 @@ its own world: the machines, the kinds of faults and jobs, their rates, timeouts
   --think MS   between two wishes of a client, on average [as the seed says]
   --datanodes N  0 for files without blocks [as the seed says]
   --racks N    the datanodes are spread over so many racks [as the seed says]
+  --workers N  the worker threads of each namenode [as the seed says]
   --nameservices N  a federation of so many groups, whose subtrees move [1]
   --upgrades   the members are upgraded one by one
   --zones      clients make encryption zones [as the seed says]
@@ -43,6 +44,7 @@ const { values } = parseArgs({
     think: { type: 'string' },
     datanodes: { type: 'string' },
     racks: { type: 'string' },
+    workers: { type: 'string' },
     nameservices: { type: 'string' },
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
@@ -72,13 +74,14 @@ else if (values.bug === undefined) simulateAll();
 else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) search(bug);
 
 function simulateAll(): void {
-  const { faults, think, datanodes, racks, nameservices } = values;
+  const { faults, think, datanodes, racks, workers, nameservices } = values;
   const options = {
     events: Number(values.events),
     ...(faults !== undefined && { faultMs: Number(faults) }),
     ...(think !== undefined && { thinkMs: Number(think) }),
     ...(datanodes !== undefined && { datanodes: Number(datanodes) }),
     ...(racks !== undefined && { racks: Number(racks) }),
+    ...(workers !== undefined && { workers: Number(workers) }),
     ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
     ...(values.upgrades && { upgrades: true }),
     ...(values.groups && { groups: true }),
@@ -163,6 +166,6 @@ function lineOf(report: SimReport): string {
   const outcome = violation === undefined ? 'well' : `${violation.check} at event ${violation.atEvent}`;
   return (
     `seed ${seed}: ${outcome}; ${events} events, ${Math.round(simulatedMs / 1000)} s simulated, ${committed} entries, ` +
-    `${changes} changes and ${reads} reads answered, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedBlocks} internal blocks decoded, ${emptied} datanodes emptied, ${report.jumps} jumps to a checkpoint, ${report.restoredBackups} backups restored, ${leaders} leaders, ${across}trace ${trace}`
+    `${changes} changes and ${reads} reads answered, ${report.workerReads} by workers, ${blocks} blocks written, ${blockReads} read, ${keptBlocks} kept, ${groups} groups written, ${decodedBlocks} internal blocks decoded, ${emptied} datanodes emptied, ${report.jumps} jumps to a checkpoint, ${report.restoredBackups} backups restored, ${leaders} leaders, ${across}trace ${trace}`
   );
 }

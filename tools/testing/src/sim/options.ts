@@ -46,6 +46,8 @@ export interface SimOptions {
   readonly minBlockBytes?: number;
   /** Only the product's datanodes check them. */
   readonly blockTokens?: boolean;
+  /** The number of worker threads of each namenode, which serve its frequent reads. */
+  readonly workers?: number;
   /** Timeouts and sizes. */
   readonly settings?: SimSettings;
   readonly clients?: number;
@@ -65,6 +67,8 @@ export interface SimReport {
   readonly committed: number;
   readonly changes: number;
   readonly reads: number;
+  /** Number of reads to which a worker thread has responded. */
+  readonly workerReads: number;
   /** Number of completed blocks that are not empty, and number of blocks that clients have read. */
   readonly blocks: number;
   readonly blockReads: number;

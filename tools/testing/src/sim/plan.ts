@@ -38,6 +38,8 @@ export function drawSimPlan(options: SimOptions) {
     unsatisfiable: oneIn('unsatisfiable', 4),
   };
   const faultMs = options.faultMs ?? one('fault rate', 0, 500, 500, 1000, 1000, 1500, 1500, 3000, 3000, 6000);
+  // In a federation and with a remote store, workers relay every call.
+  const workers = options.workers ?? (isFederated || remote ? 0 : one('workers', 0, 0, 0, 1, 2));
   const hasSpareState = losesDisks && voters - journalNodes > 1;
   const allowed: Record<FaultGroup, boolean> = {
     anyWorld: true,
@@ -47,6 +49,7 @@ export function drawSimPlan(options: SimOptions) {
     damagesJournals: hasSpareState,
     damagesRows: hasSpareState && !remote && !isFederated,
     remote,
+    workers: workers > 0,
     datanodes: datanodes > 0,
     losesReplicas: datanodes > 0 && losesDisks,
     damagesReplicas: datanodes > 0 && !isFederated,
@@ -58,6 +61,7 @@ export function drawSimPlan(options: SimOptions) {
     beginsAlone: options.beginsAlone ?? oneIn('begins alone', 5),
     losesDisks,
     datanodes,
+    workers,
     bounds,
     capturesOpenFiles: oneIn('open files', 4),
     /** True if rfs.namenode.snapshot.xattrs.max-bytes is 0. Otherwise no run reaches that limit. */

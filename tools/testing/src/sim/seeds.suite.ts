@@ -22,7 +22,7 @@ const SEED_STEP = 1000;
 
 /** Runs further seeds until one has counted something. A world with heavy faults may get nothing done. */
 function simulateUntil(
-  counter: 'groups' | 'movedRanges' | 'restoredBackups',
+  counter: 'groups' | 'workerReads' | 'movedRanges' | 'restoredBackups',
   options: SimOptions,
   flags: string,
 ): void {
@@ -40,7 +40,7 @@ export function defineSimSeedTests(first: number, last: number): void {
   for (const seed of seedRange(first, last)) test(`seed ${seed}`, () => void simulateAndChecksum(seed, EVENTS));
 }
 
-/** The same for runs without datanodes, which have snapshots, and for runs with block groups, the ring, policies, a remote store or a rolling upgrade. */
+/** The same for runs without datanodes, which have snapshots, and for runs with block groups, worker threads, the ring, policies, a remote store or a rolling upgrade. */
 export function defineSimVariantSeedTests(first: number, last: number): void {
   for (const seed of seedRange(first, last)) {
     test(`seed ${seed} with snapshots`, () => {
@@ -50,6 +50,10 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
 
     test(`seed ${seed} with block groups`, () => {
       simulateUntil('groups', { seed, events: EVENTS, groups: true }, '--groups');
+    });
+
+    test(`seed ${seed} with worker threads`, () => {
+      simulateUntil('workerReads', { seed, events: EVENTS, workers: 2 }, '--workers 2');
     });
 
     test(`seed ${seed} with the ring`, () => {

@@ -40,6 +40,7 @@ export function runClusterSimulation(options: SimOptions, bugHooks: BugHooks = {
     changes: clients.reduce((sum, { changes }) => sum + changes, 0),
     reads: clients.reduce((sum, { reads }) => sum + reads, 0),
     blocks: world.blockChecker.completedCount,
+    workerReads: world.workerReads,
     blockReads: world.blockChecker.readCount,
     groups: world.groupChecker.completedCount,
     decodedBlocks: world.groupChecker.decodedCount,

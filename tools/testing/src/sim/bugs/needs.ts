@@ -27,6 +27,7 @@ export function racks(count: number): WorldTest {
 export const followers: WorldTest = ({ voters, journalNodes }) => voters - journalNodes > 1;
 /** Then most events are the clients' calls. */
 export const oneVoter: WorldTest = ({ voters }) => voters === 1;
+export const workers: WorldTest = (plan) => plan.workers > 0;
 export const noFaults: WorldTest = ({ faultMs }) => faultMs === 0;
 export const datanodes: WorldTest = (plan) => plan.datanodes > 0;
 export const noDatanodes: WorldTest = (plan) => plan.datanodes === 0;

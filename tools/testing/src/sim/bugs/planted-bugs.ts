@@ -72,6 +72,7 @@ import {
   spareDatanodes,
   unsatisfiable,
   type WorldTest,
+  workers,
 } from './needs.js';
 import { ignoreRacksBug, neverSpreadBug } from './racks.js';
 import { compactBeforeCheckpointBug, ignoreUndoLogBug, refuseOnFetchMissBug } from './remote-stores.js';
@@ -91,6 +92,7 @@ import {
   skipSnapshotCopyOnWriteBug,
   undeleteForAnybodyBug,
 } from './states.js';
+import { grantWithoutRouterBug, omitDeletedRowsBug } from './workers.js';
 
 /** A bug that ordinary seeds must find. */
 export interface PlantedBug {
@@ -151,6 +153,16 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'a leader that was replaced during a pause serves a read',
     needs: [heavy('pause leader'), has('linearizable status'), followers, busyClients],
     bugHooks: { inside: readWithoutLeaderCheckBug },
+  },
+  {
+    name: "a worker's read is granted without a read index",
+    needs: [workers, followers],
+    bugHooks: { inside: grantWithoutRouterBug },
+  },
+  {
+    name: 'workers do not learn of deleted rows',
+    needs: [workers],
+    bugHooks: { inside: omitDeletedRowsBug },
   },
   {
     name: 'a namenode verifies a token without catching up',

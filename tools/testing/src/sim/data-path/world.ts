@@ -42,7 +42,10 @@ export class DataPathWorld {
       settings: { services: { leases: LEASES } },
       blockTokens: plan.hasBlockTokens,
     };
-    const cluster = new SimCluster({ seed, events: 0, datanodes: 0, clients: 0, ...members, ...features }, {});
+    const cluster = new SimCluster(
+      { seed, events: 0, datanodes: 0, clients: 0, workers: 0, ...members, ...features },
+      {},
+    );
     // These checks look at the models of datanodes. The ledger takes their place.
     const { blocks } = cluster.history;
     blocks.completed = blocks.cut = blocks.copied = blocks.missing = () => undefined;

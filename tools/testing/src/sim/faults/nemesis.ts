@@ -74,6 +74,8 @@ export class Nemesis {
       'deal the votes': () => world.operator.deal(),
       'remove a member': () => this.removeMember(this.pick()),
       'lose a disk': () => this.loseDisk(this.pick()),
+      'kill a worker': () => this.pick().running?.server?.workers?.kill(),
+      'pause a worker': () => this.pick().running?.server?.workers?.pause(random.below(SAFE_MS)),
       'crash a datanode': () => this.crashDatanode(this.pickDatanode()),
       'restart a datanode': () => this.announceRestart(this.pickDatanode()),
       'power failure of a datanode': () => this.cutDatanodePower(this.pickDatanode()),

@@ -336,7 +336,18 @@ export class SimMemberMachine implements SimMember {
     const loaderPace = slowBlockMapRebuild(process, random.fork('rebuild'));
     const server = this.isJournalNode
       ? undefined
-      : new SimNamenodeProcess(world, this, process, replicator, replicatedLog, machine, blocks, loaderPace, defer);
+      : new SimNamenodeProcess(
+          world,
+          this,
+          process,
+          replicator,
+          replicatedLog,
+          machine,
+          store,
+          blocks,
+          loaderPace,
+          defer,
+        );
     const verified = namenode?.store;
     this.running = {
       process,

@@ -31,8 +31,10 @@ import type {
   SimWorld,
 } from '../world/types.js';
 import { SimLeaderForwarder } from './forwarder.js';
+import type { HashedMemoryStore } from './hashed-store.js';
 import { onMarkedExcess } from './internals.js';
 import { slowBackupReader } from './slow-reader.js';
+import { SimNamenodeWorkers } from './workers.js';
 
 /** The context of the operator's calls. */
 export const OPERATOR: CallContext = {
@@ -56,6 +58,7 @@ export class SimNamenodeProcess implements SimNamenodeServices {
   readonly forwarder: SimLeaderForwarder;
   readonly blocks: BlockManager;
   readonly hosts: HostManager;
+  readonly workers: SimNamenodeWorkers | undefined;
   private readonly world: SimWorld;
   private readonly member: SimMember;
   private readonly replicator: RaftReplicator;
@@ -70,6 +73,7 @@ export class SimNamenodeProcess implements SimNamenodeServices {
     replicator: RaftReplicator,
     log: ReplicatedLog,
     machine: StateMachine,
+    store: HashedMemoryStore,
     blocks: BlockManager,
     loaderPace: BlockMapLoaderPacing,
     defer: (action: () => void) => void,
@@ -135,6 +139,9 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       isSteppingDown: () =>
         (replicator.spaceGuard.isFull || replicator.disks.shouldStepDown) && group.members.length > 1,
     });
+    const random = world.random.fork(`workers ${this.name} ${process.nowMs()}`);
+    this.workers =
+      world.plan.workers > 0 ? new SimNamenodeWorkers(world, process, this.services, store, random) : undefined;
   }
 
   reported({ id }: SimDatanode): void {
@@ -182,7 +189,10 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       fail: (refusal, stateId) =>
         reply(ELSEWHERE.includes(refusal.code) ? undefined : refusal, stateId ?? machine.appliedIndex),
     };
-    this.services.calls.rpc.call(method, request as never, contextOf(call), sink);
+    const context = contextOf(call);
+    const serve = (): void => this.services.calls.rpc.call(method, request as never, context, sink);
+    if (this.workers === undefined) serve();
+    else this.workers.call(method, request, context, sink, serve);
   }
 
   setSafeMode(on: boolean): void {

@@ -85,6 +85,7 @@ export class SimCluster implements SimWorld {
   readonly remote: SimRemoteStore | undefined;
   readonly bounds: WorkloadLimits;
   isEnding = false;
+  workerReads = 0;
   hasSpoiledStore = false;
   quietMs = 0;
   private checks = 0;

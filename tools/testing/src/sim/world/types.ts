@@ -55,6 +55,8 @@ import type { SimScheduler } from './scheduler.js';
 export interface SimWorld {
   /** Called when the program of a member has started. */
   onStart: (member: SimMember) => void;
+  /** See `SimReport.workerReads`. */
+  workerReads: number;
   readonly scheduler: SimScheduler;
   readonly history: AppliedLogHistory;
   readonly raftChecker: RaftChecker;
@@ -186,6 +188,8 @@ export interface SimNamenodeServices {
   readonly forwarder: SimForwarderView;
   readonly blocks: BlockManager;
   readonly hosts: HostManager;
+  /** Undefined in a world without worker threads. The faults hit a random one. */
+  readonly workers: { kill(): void; pause(forMs: number): void } | undefined;
   /** A full report of the datanode has been processed. */
   reported(node: SimDatanode): void;
   /**

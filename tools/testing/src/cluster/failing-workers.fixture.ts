@@ -1,8 +1,8 @@
 /**
- * Is loaded into each thread of a datanode. The first worker that sees the file FAULT_FILE removes it, and then dies or hangs,
+ * Is loaded into each thread of a daemon. The first worker that sees the file FAULT_FILE takes it, and then dies or hangs,
  * as the file says.
  */
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, renameSync } from 'node:fs';
 import process from 'node:process';
 import { isMainThread } from 'node:worker_threads';
 
@@ -10,8 +10,13 @@ const path = process.env.FAULT_FILE as string;
 
 function failOnRequest(): void {
   if (!existsSync(path)) return;
-  const fault = readFileSync(path, 'utf8');
-  rmSync(path);
+  try {
+    renameSync(path, `${path}.taken`);
+  } catch {
+    // Another worker was faster.
+    return;
+  }
+  const fault = readFileSync(`${path}.taken`, 'utf8');
   if (fault === 'hangs') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);
   throw new Error('a planted bug');
 }

@@ -1,0 +1,76 @@
+import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
+import { RecordChannel, type RecordChannelDeps } from '@rfs/base/threads';
+import { protocols, RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
+import type { CallContext, ReplySink } from '@rfs/protocol/service';
+import type { WorkerHub } from './hub.js';
+import type { WorkerLink } from './link.js';
+import type { WorkerMethod } from './records.js';
+import { WorkerReads, type WorkerReadsDeps } from './worker-reads.js';
+
+/** One side of a channel: a thread's timers, and how the other's messages reach it, in order. */
+export interface TestThread extends Pick<RecordChannelDeps, 'clock' | 'defer'> {
+  deliver(receive: () => void): void;
+}
+
+export type TestWorkerSettings = Omit<WorkerReadsDeps, 'channel' | 'clock' | 'defer' | 'logger'>;
+
+/** The product's worker and its link, without threads and sockets. Each call has a connection of its own. */
+export class TestWorker {
+  /** The number of calls that the worker has responded to itself. */
+  servedCount = 0;
+  readonly reads: WorkerReads;
+  readonly link: WorkerLink;
+  /** The callers of the pending calls. A test deletes one to close its connection. */
+  readonly connections = new Map<number, CallContext>();
+  private lastConnection = 0;
+
+  constructor(hub: WorkerHub, main: TestThread, worker: TestThread, settings: TestWorkerSettings) {
+    const endOf = ({ clock, defer }: TestThread, other: TestThread, receiver: () => RecordChannel) =>
+      new RecordChannel({
+        clock,
+        defer,
+        post: (bytes, values) => {
+          const cloned = values.length === 0 ? values : structuredClone(values);
+          other.deliver(() => receiver().receive(bytes, cloned));
+        },
+      });
+    const mainEnd: RecordChannel = endOf(main, worker, () => workerEnd);
+    const workerEnd: RecordChannel = endOf(worker, main, () => mainEnd);
+    const logger = {
+      error: (_message: string, facts?: object) => {
+        throw (facts as { error: Error }).error;
+      },
+    };
+    this.reads = new WorkerReads({ ...settings, channel: workerEnd, clock: worker.clock, defer: worker.defer, logger });
+    this.link = hub.link(mainEnd, (id) => this.connections.get(id));
+  }
+
+  /** `sink` gets the response as a client decodes it, or else `relay` is called. */
+  call(
+    method: WorkerMethod,
+    request: unknown,
+    context: CallContext,
+    sink: ReplySink<unknown>,
+    relay: () => void,
+  ): void {
+    const codec = protocols.client.methods[method].response as Codec<unknown>;
+    const relayId = ++this.lastConnection;
+    this.connections.set(relayId, context);
+    const served = (): number => {
+      this.connections.delete(relayId);
+      this.servedCount++;
+      return this.reads.stateId;
+    };
+    const replyBytes = (bytes: Uint8Array): void =>
+      sink.reply(codec.decode(new ByteReader(bytes), bytes.length), served());
+    this.reads.call(method, request, Object.assign({ relayId }, context), {
+      reply: (response) => replyBytes(encodeToBytes(codec, response)),
+      replyBytes,
+      fail: (refusal) => {
+        if (refusal !== RELAY_TO_MAIN_THREAD) return sink.fail(refusal, served());
+        this.connections.delete(relayId);
+        relay();
+      },
+    });
+  }
+}
