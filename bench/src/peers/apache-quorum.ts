@@ -22,7 +22,10 @@ const ABSENT = 'nn2';
  * Apache's active namenode. It writes its edits to its own directory and to three journal nodes, and two of these must
  * have them (QuorumJournalManager).
  */
-export async function startApacheQuorum(directory: string): Promise<QuorumCluster> {
+export async function startApacheQuorum(
+  directory: string,
+  settings: Readonly<Record<string, string>> = {},
+): Promise<QuorumCluster> {
   const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
   const journals = await Promise.all(Array.from({ length: JOURNAL_NODES }, address));
   const [rpc, http] = [await address(), await address()];
@@ -38,6 +41,7 @@ export async function startApacheQuorum(directory: string): Promise<QuorumCluste
     'dfs.namenode.name.dir': `file://${directory}/name`,
     'dfs.ha.standby.checkpoints': 'false',
     'dfs.ha.automatic-failover.enabled': 'false',
+    ...settings,
   };
   const children: ChildProcess[] = [];
   const stop = async (): Promise<void> => {

@@ -10,6 +10,7 @@ import { startRfsQuorum } from './rfs-quorum.js';
 import { startSecureCluster } from './secure-cluster.js';
 
 export { hadoopClassPath, startApache } from './apache.js';
+export { startApacheQuorum } from './apache-quorum.js';
 export { preparePageCacheMemory } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
@@ -29,7 +30,14 @@ export {
   sleep,
 } from './processes.js';
 export type { QuorumCluster, QuorumDaemon } from './quorum.js';
-export { daemonNodeJsFlags, RFS_PROGRAM_PATH, readClusterDescription, rfsCommand, rfsUp } from './rfs.js';
+export {
+  daemonNodeJsFlags,
+  RFS_PROGRAM_PATH,
+  readClusterDescription,
+  rfsCommand,
+  rfsUp,
+  THIS_CHECKOUT,
+} from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';
 export { startApacheRouter } from './router.js';
 export { type BenchmarkedS3Server, startRfsS3, startSeaweed } from './s3.js';

@@ -4,7 +4,8 @@ import { join, resolve } from 'node:path';
 import type { BenchmarkedSystem, BenchmarkedSystemName, BenchmarkedSystemOptions } from './peer.js';
 import { endProcess, runProgram } from './processes.js';
 
-const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
+/** The root directory of the project. */
+export const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
 /** The rfs command of this checkout. */
 export const RFS_PROGRAM_PATH = programIn(THIS_CHECKOUT);
 

@@ -1,0 +1,3 @@
+module capacity
+
+go 1.24

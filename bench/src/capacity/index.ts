@@ -1,0 +1,1 @@
+export { type CapacityGenerator, type CapacityResult, startCapacityGenerator } from './generator.js';

@@ -1,0 +1,85 @@
+import { readFileSync } from 'node:fs';
+import process from 'node:process';
+import { cpuMs, cpuSecondsByThread } from '../peers/index.js';
+import { formatFigure } from '../report/index.js';
+import type { CapacityCluster } from './clusters.js';
+import type { CapacityGenerator, CapacityResult } from './generator.js';
+
+/** A JVM is warm when its compiler threads have less than this share of the process's CPU time. */
+const WARM_COMPILER_SHARE = 0.05;
+const JVM_COMPILER_THREAD = /^C[12] CompilerThre/;
+const WARM_UP_STEP_SECONDS = 4;
+const MAX_WARM_UP_STEPS = 30;
+
+/** The figures of one round. CPU times are in µs per operation. */
+export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
+  readonly perSecond: number;
+  /** The process of the active namenode. */
+  readonly processUs: number;
+  /** The other members of its group together. */
+  readonly othersUs: number;
+  /** The active namenode's busiest thread, whose time limits the rate on any number of cores. */
+  readonly threadUs: number;
+  readonly threadPercent: number;
+  readonly generatorUs: number;
+  /** The part of the active namenode's time that a JVM has spent compiling, from 0 to 1. */
+  readonly compilerShare: number;
+}
+
+/** A cluster under load. */
+export interface CapacitySubject {
+  readonly name: string;
+  readonly cluster: CapacityCluster;
+  readonly generator: CapacityGenerator;
+}
+
+/** Runs a command of the generator, and reports on standard error. Throws if a response is wrong, or an operation fails. */
+export async function measureRound(
+  { name, cluster, generator }: CapacitySubject,
+  command: string,
+): Promise<CapacityRound> {
+  const [pid = 0, ...otherPids] = [...cluster.namenodes, ...cluster.journalNodes].map(({ pid }) => pid);
+  const othersMs = (): number => otherPids.reduce((sum, other) => sum + cpuMs(other), 0);
+  const before = { processMs: cpuMs(pid), othersMs: othersMs(), threads: cpuSecondsByThread(pid) };
+  const { count, seconds, p50Ms, p99Ms, cpuSeconds, wrong, failed, retried } = await generator(command);
+  if (wrong.count + failed.count > 0) throw new Error(`${name}, ${command}: ${JSON.stringify({ wrong, failed })}`);
+
+  const processUs = ((cpuMs(pid) - before.processMs) * 1000) / count;
+  const threads = Array.from(cpuSecondsByThread(pid), ([id, total]) => ({
+    name: id === pid ? 'main' : readFileSync(`/proc/${pid}/task/${id}/comm`, 'utf8').trim(),
+    us: ((total - (before.threads.get(id) ?? 0)) * 1e6) / count,
+  })).sort((a, b) => b.us - a.us);
+  const compilerUs = threads.reduce((sum, { name, us }) => sum + (JVM_COMPILER_THREAD.test(name) ? us : 0), 0);
+  const busiest = threads.slice(0, 3).map(({ name, us }) => `${name} ${formatFigure(us)}`);
+  process.stderr.write(
+    `after ${Math.round(process.uptime())} s: ${name}, ${command}: ${formatFigure(count / seconds)}/s, ` +
+      `${formatFigure(processUs)} µs (${busiest.join(', ')})${retried.count > 0 ? `, retried ${JSON.stringify(retried)}` : ''}\n`,
+  );
+  return {
+    perSecond: count / seconds,
+    p50Ms,
+    p99Ms,
+    processUs,
+    othersUs: ((othersMs() - before.othersMs) * 1000) / count,
+    threadUs: threads[0]!.us,
+    threadPercent: (100 * threads[0]!.us) / processUs,
+    generatorUs: (cpuSeconds * 1e6) / count,
+    compilerShare: compilerUs / processUs,
+  };
+}
+
+/**
+ * Runs a load for `seconds`, and then until a JVM has compiled its code. Throws if that takes more than two minutes.
+ * @param commandFor makes the generator's command for a duration in seconds
+ */
+export async function warmUp(
+  subject: CapacitySubject,
+  commandFor: (seconds: number) => string,
+  seconds: number,
+): Promise<void> {
+  let round = await measureRound(subject, commandFor(seconds));
+  for (let step = 0; round.compilerShare >= WARM_COMPILER_SHARE; step++) {
+    if (step === MAX_WARM_UP_STEPS) throw new Error(`${subject.name} is still compiling its code`);
+    round = await measureRound(subject, commandFor(WARM_UP_STEP_SECONDS));
+  }
+}
