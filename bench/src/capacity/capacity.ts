@@ -6,7 +6,13 @@ import type { OptionTable } from '@rfs/base/config';
 import { Testbed } from '../disks/index.js';
 import { parseSystemName, THIS_CHECKOUT } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
-import { auditLogOf, type CapacitySetup, type CapacitySystem, startCapacityCluster } from './clusters.js';
+import {
+  auditLogOf,
+  type CapacityCluster,
+  type CapacitySetup,
+  type CapacitySystem,
+  startCapacityCluster,
+} from './clusters.js';
 import { startCapacityGenerator } from './generator.js';
 import { type CapacityRound, type CapacitySubject, measureRound, warmUp } from './rounds.js';
 
@@ -47,13 +53,14 @@ const { values } = parseArgs({
   },
 });
 const rows = values.rows.split(',').map((row) => {
-  const [setup = '', load, clients = values.clients] = row.split(':');
+  const [setup = '', load = '', clients = values.clients] = row.split(':');
   if (SETUPS[setup] === undefined) throw new Error(`--rows: ${row} does not begin with one of ${Object.keys(SETUPS)}`);
-  return { setup: SETUPS[setup], load, clients };
+  return { setup: SETUPS[setup], load, clients: Number(clients) };
 });
 const systems = (await Promise.all(values.peers.split(',').map(systemsOf))).flat();
-// Only a regular exit removes the testbeds.
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+const clusters: CapacityCluster[] = [];
+// Apache's daemons would outlive this process, and only a regular exit removes the testbeds.
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stopClusters().finally(() => process.exit(1)));
 
 for (const setup of new Set(rows.map(({ setup }) => setup))) await measureSetup(setup);
 
@@ -76,10 +83,13 @@ async function hasWorkers(checkout: string): Promise<boolean> {
   return Object.values(config.namenodeOptions).some(({ key }) => key === WORKERS_KEY);
 }
 
+async function stopClusters(): Promise<void> {
+  await Promise.all(clusters.splice(0).map((cluster) => cluster.stop()));
+}
+
 /** Starts all systems at the same time, so that they can take turns, and prints a table for each row of the setup. */
 async function measureSetup(setup: CapacitySetup): Promise<void> {
   const testbeds = systems.map(() => new Testbed());
-  const clusters = [];
   try {
     const subjects: CapacitySubject[] = [];
     for (const [at, system] of systems.entries()) {
@@ -92,7 +102,7 @@ async function measureSetup(setup: CapacitySetup): Promise<void> {
         datanodes: Number(values.datanodes),
         usesTokens: setup.isProduction,
       });
-      subjects.push({ name: system.name, cluster, generator });
+      subjects.push({ name: system.name, isApache: system.isApache, cluster, generator });
       await measureRound(subjects[at]!, `fill ${values.files}`);
       if (setup.isProduction && statSync(auditLogOf(testbed)).size === 0)
         throw new Error(`${system.name} writes no audit log`);
@@ -101,7 +111,7 @@ async function measureSetup(setup: CapacitySetup): Promise<void> {
       process.stdout.write(await measureRow(subjects, row));
     for (const subject of subjects) await measureRound(subject, 'verify');
   } finally {
-    await Promise.all(clusters.map((cluster) => cluster.stop()));
+    await stopClusters();
     for (const testbed of testbeds) testbed.close();
   }
 }
@@ -110,16 +120,15 @@ async function measureRow(
   subjects: readonly CapacitySubject[],
   { setup, load, clients }: (typeof rows)[number],
 ): Promise<string> {
-  const commandFor = (seconds: number): string => `${load} ${seconds} ${clients}`;
   const table = new Comparison(
-    `${setup.title}, \`${load}\`, ${clients === '1' ? 'one client' : `${clients} clients`}`,
+    `${setup.title}, \`${load}\`, ${clients === 1 ? 'one client' : `${clients} clients`}`,
     subjects.map(({ name }) => name),
   );
   const figures = Object.entries(FIGURES).filter(([key]) => setup.isReplicated || key !== 'othersUs');
-  for (const subject of subjects) await warmUp(subject, commandFor, Number(values['warm-up']));
+  for (const subject of subjects) await warmUp(subject, load, Number(values['warm-up']), clients);
   for (let count = 0; count < Number(values.rounds); count++) {
     for (const subject of subjects) {
-      const round = await measureRound(subject, commandFor(Number(values.seconds)));
+      const round = await measureRound(subject, `${load} ${values.seconds} ${clients}`);
       for (const [key, title] of figures) table.record(title, subject.name, [round[key as keyof CapacityRound]]);
     }
   }

@@ -8,8 +8,9 @@ import type { CapacityGenerator, CapacityResult } from './generator.js';
 /** A JVM is warm when its compiler threads have less than this share of the process's CPU time. */
 const WARM_COMPILER_SHARE = 0.05;
 const JVM_COMPILER_THREAD = /^C[12] CompilerThre/;
-const WARM_UP_STEP_SECONDS = 4;
-const MAX_WARM_UP_STEPS = 30;
+const WARM_UP_STEP_SECONDS = 3;
+const MAX_WARM_UP_STEPS = 80;
+const COMPILING_CLIENTS = 4;
 
 /** The figures of one round. CPU times are in µs per operation. */
 export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
@@ -18,7 +19,7 @@ export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
   readonly processUs: number;
   /** The other members of its group together. */
   readonly othersUs: number;
-  /** The active namenode's busiest thread, whose time limits the rate on any number of cores. */
+  /** The active namenode's busiest thread other than a compiler, whose time limits the rate on any number of cores. */
   readonly threadUs: number;
   readonly threadPercent: number;
   readonly generatorUs: number;
@@ -29,6 +30,7 @@ export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
 /** A cluster under load. */
 export interface CapacitySubject {
   readonly name: string;
+  readonly isApache: boolean;
   readonly cluster: CapacityCluster;
   readonly generator: CapacityGenerator;
 }
@@ -50,6 +52,7 @@ export async function measureRound(
     us: ((total - (before.threads.get(id) ?? 0)) * 1e6) / count,
   })).sort((a, b) => b.us - a.us);
   const compilerUs = threads.reduce((sum, { name, us }) => sum + (JVM_COMPILER_THREAD.test(name) ? us : 0), 0);
+  const threadUs = threads.find(({ name }) => !JVM_COMPILER_THREAD.test(name))!.us;
   const busiest = threads.slice(0, 3).map(({ name, us }) => `${name} ${formatFigure(us)}`);
   process.stderr.write(
     `after ${Math.round(process.uptime())} s: ${name}, ${command}: ${formatFigure(count / seconds)}/s, ` +
@@ -61,25 +64,21 @@ export async function measureRound(
     p99Ms,
     processUs,
     othersUs: ((othersMs() - before.othersMs) * 1000) / count,
-    threadUs: threads[0]!.us,
-    threadPercent: (100 * threads[0]!.us) / processUs,
+    threadUs,
+    threadPercent: (100 * threadUs) / processUs,
     generatorUs: (cpuSeconds * 1e6) / count,
     compilerShare: compilerUs / processUs,
   };
 }
 
-/**
- * Runs a load for `seconds`, and then until a JVM has compiled its code. Throws if that takes more than two minutes.
- * @param commandFor makes the generator's command for a duration in seconds
- */
-export async function warmUp(
-  subject: CapacitySubject,
-  commandFor: (seconds: number) => string,
-  seconds: number,
-): Promise<void> {
-  let round = await measureRound(subject, commandFor(seconds));
-  for (let step = 0; round.compilerShare >= WARM_COMPILER_SHARE; step++) {
+/** Runs a load for `seconds`. A JVM then continues until it has compiled its code. Throws if that takes more than four minutes. */
+export async function warmUp(subject: CapacitySubject, load: string, seconds: number, clients: number): Promise<void> {
+  let round = await measureRound(subject, `${load} ${seconds} ${clients}`);
+  // Busy handlers leave the compilers little time. So few clients call until the compilers are idle, and then all clients confirm that.
+  for (let step = 0, idleSteps = 0; subject.isApache && idleSteps < 2; step++) {
     if (step === MAX_WARM_UP_STEPS) throw new Error(`${subject.name} is still compiling its code`);
-    round = await measureRound(subject, commandFor(WARM_UP_STEP_SECONDS));
+    const count = round.compilerShare < WARM_COMPILER_SHARE ? clients : Math.min(clients, COMPILING_CLIENTS);
+    round = await measureRound(subject, `${load} ${WARM_UP_STEP_SECONDS} ${count}`);
+    idleSteps = round.compilerShare < WARM_COMPILER_SHARE ? idleSteps + 1 : 0;
   }
 }
