@@ -11,6 +11,7 @@
     <name>dfs.client.failover.proxy.provider.rfs</name>
     <value>org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider</value>
   </property>
+  <property><name>dfs.client.failover.random.order</name><value>true</value></property>
   <property><name>dfs.client.block.write.replace-datanode-on-failure.min-replication</name><value>2</value></property>
   <property><name>dfs.client.write.exclude.nodes.cache.expiry.interval.millis</name><value>30000</value></property>
   <property><name>dfs.namenode.rpc-bind-host</name><value>0.0.0.0</value></property>

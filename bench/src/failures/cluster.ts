@@ -115,7 +115,7 @@ export class HostCluster {
             ...Object.fromEntries(namenodes.map((host) => [`dfs.namenode.rpc-address.bench.${host}`, `${host}:8020`])),
           };
     writeConfiguration(testbed, addresses, 'conf/default');
-    writeConfiguration(testbed, { ...addresses, ...RECOMMENDED_CLIENT_PROPERTIES }, 'conf/recommended');
+    writeConfiguration(testbed, { ...RECOMMENDED_CLIENT_PROPERTIES, ...addresses }, 'conf/recommended');
     const common = { ...addresses, ...(this.isApache ? APACHE_TUNING : { 'rfs.cluster.secret-file': secretFile }) };
     for (const host of servers) {
       const directories = {

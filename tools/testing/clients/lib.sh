@@ -269,8 +269,11 @@ stop_killer() {
   ok "$1: the leader was killed $kills times in the middle of the job"
 }
 
-# standby_first: makes sure that the first of several namenodes, which clients ask first, does not lead
-standby_first() { "$rfs" haadmin -transfer "$(describe "d['namenodes'][-1]['id']")" > /dev/null; }
+# start_with_standby_first: starts three namenodes and three datanodes. Clients call the first namenode, which does not lead
+start_with_standby_first() {
+  UP_OPTIONS="--namenodes 3 --no-flight" start_cluster 3 rfs.raft.election-timeout=2000 dfs.client.failover.random.order=false
+  "$rfs" haadmin -transfer "$(describe "d['namenodes'][-1]['id']")" > /dev/null
+}
 
 stop_cluster() {
   if [ "$TARGET" = apache ]; then [ ! -d "${CLUSTER:-}" ] || "$compat/apache.sh" down "$CLUSTER"

@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { RECOMMENDED_CLIENT_PROPERTIES } from './plan.js';
 
-const SETTING = /((?:ipc\.client|dfs\.client\.(?:block\.)?write)\.[\w.-]+)(?:<\/name><value>|" ")(\w+)/g;
+const SETTING =
+  /((?:ipc\.client|dfs\.client\.(?:(?:block\.)?write|failover\.random))\.[\w.-]+)(?:<\/name><value>|" ")(\w+)/g;
 
 test('the guide, the tutorial, the containers and the chart have the client settings of rfs up', () => {
   for (const paths of [

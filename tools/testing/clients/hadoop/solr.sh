@@ -4,9 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java mvn
 jars=$(with_dependencies org.apache.solr:solr-core:8.11.4)
-UP_OPTIONS="--namenodes 3 --no-flight"
-start_cluster 3 rfs.raft.election-timeout=2000
-standby_first
+start_with_standby_first
 cp -r "$here/solr" "$work"
 solr() {
   java -Xmx500m "${SMALL_JVM[@]}" '-Dsolr.allowPaths=*' "-Dsolr.hdfs.home=$HDFS/solr" "-Dsolr.hdfs.confdir=$CONF" -cp "$jars" \

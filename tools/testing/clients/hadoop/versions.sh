@@ -4,11 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java mvn
 for version in "$@"; do hadoop_client "$version" > /dev/null; done
-if [ "$TARGET" = rfs ]; then
-  UP_OPTIONS="--namenodes 3 --no-flight" start_cluster 3 rfs.raft.election-timeout=2000
-  standby_first
-else start_cluster 3
-fi
+if [ "$TARGET" = rfs ]; then start_with_standby_first; else start_cluster 3; fi
 for version in "$@"; do
   roots=("$HDFS")
   [[ $version != [0-9]* ]] || roots+=("webhdfs://${WEB#http://}")

@@ -19,9 +19,7 @@ libhdfs=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/libhdfs
     -L"$JAVA_HOME/lib/server" -ljvm -Wl,-rpath,"$JAVA_HOME/lib/server" -o "$libhdfs/libhdfs.so"
 )
 
-UP_OPTIONS="--namenodes 3 --no-flight"
-start_cluster 3 rfs.raft.election-timeout=2000
-standby_first
+start_with_standby_first
 cd "$work"
 random_bytes 5 > data
 "$rfs" fs -mkdir /snakebite
