@@ -42,9 +42,9 @@ const { values } = parseArgs({
     /** Each build of rfs that has worker threads runs once with each of these numbers. */
     workers: { type: 'string', default: '0,8' },
     rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '4' },
-    /** The least warm-up before each row, in seconds. */
-    'warm-up': { type: 'string', default: '5' },
+    seconds: { type: 'string', default: '3' },
+    /** Seconds of `mix` after the start, in which each worker thread compiles its own code. Each row has a further warm-up of one round. */
+    'warm-up': { type: 'string', default: '10' },
     clients: { type: 'string', default: '1000' },
     datanodes: { type: 'string', default: '100' },
     /** The number of files before the first row. The default gives each client one full directory. */
@@ -102,8 +102,9 @@ async function measureSetup(setup: CapacitySetup): Promise<void> {
         datanodes: Number(values.datanodes),
         usesTokens: setup.isProduction,
       });
-      subjects.push({ name: system.name, isApache: system.isApache, cluster, generator });
+      subjects.push({ name: system.name, cluster, generator });
       await measureRound(subjects[at]!, `fill ${values.files}`);
+      await measureRound(subjects[at]!, `mix ${values['warm-up']}`);
       if (setup.isProduction && statSync(auditLogOf(testbed)).size === 0)
         throw new Error(`${system.name} writes no audit log`);
     }
@@ -125,7 +126,7 @@ async function measureRow(
     subjects.map(({ name }) => name),
   );
   const figures = Object.entries(FIGURES).filter(([key]) => setup.isReplicated || key !== 'othersUs');
-  for (const subject of subjects) await warmUp(subject, load, Number(values['warm-up']), clients);
+  for (const subject of subjects) await warmUp(subject, load, Number(values.seconds), clients);
   for (let count = 0; count < Number(values.rounds); count++) {
     for (const subject of subjects) {
       const round = await measureRound(subject, `${load} ${values.seconds} ${clients}`);

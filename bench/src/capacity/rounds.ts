@@ -8,8 +8,8 @@ import type { CapacityGenerator, CapacityResult } from './generator.js';
 /** A JVM is warm when its compiler threads have less than this share of the process's CPU time. */
 const WARM_COMPILER_SHARE = 0.05;
 const JVM_COMPILER_THREAD = /^C[12] CompilerThre/;
-const WARM_UP_STEP_SECONDS = 3;
-const MAX_WARM_UP_STEPS = 80;
+const MAX_WARM_UP_STEPS = 100;
+/** Many busy handlers would leave the compilers little time. */
 const COMPILING_CLIENTS = 4;
 
 /** The figures of one round. CPU times are in µs per operation. */
@@ -30,7 +30,6 @@ export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
 /** A cluster under load. */
 export interface CapacitySubject {
   readonly name: string;
-  readonly isApache: boolean;
   readonly cluster: CapacityCluster;
   readonly generator: CapacityGenerator;
 }
@@ -71,14 +70,13 @@ export async function measureRound(
   };
 }
 
-/** Runs a load for `seconds`. A JVM then continues until it has compiled its code. Throws if that takes more than four minutes. */
+/** Runs a load in steps of `seconds`, until a step with all clients finds a JVM's compilers idle. Throws if none does. */
 export async function warmUp(subject: CapacitySubject, load: string, seconds: number, clients: number): Promise<void> {
-  let round = await measureRound(subject, `${load} ${seconds} ${clients}`);
-  // Busy handlers leave the compilers little time. So few clients call until the compilers are idle, and then all clients confirm that.
-  for (let step = 0, idleSteps = 0; subject.isApache && idleSteps < 2; step++) {
-    if (step === MAX_WARM_UP_STEPS) throw new Error(`${subject.name} is still compiling its code`);
-    const count = round.compilerShare < WARM_COMPILER_SHARE ? clients : Math.min(clients, COMPILING_CLIENTS);
-    round = await measureRound(subject, `${load} ${WARM_UP_STEP_SECONDS} ${count}`);
-    idleSteps = round.compilerShare < WARM_COMPILER_SHARE ? idleSteps + 1 : 0;
+  for (let step = 0, count = clients; step < MAX_WARM_UP_STEPS; step++) {
+    const { compilerShare } = await measureRound(subject, `${load} ${seconds} ${count}`);
+    const isCompiling = compilerShare >= WARM_COMPILER_SHARE;
+    if (!isCompiling && count === clients) return;
+    count = isCompiling ? Math.min(clients, COMPILING_CLIENTS) : clients;
   }
+  throw new Error(`${subject.name} is still compiling its code`);
 }
