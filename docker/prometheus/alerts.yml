@@ -268,7 +268,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} is CPU-bound. Client requests are delayed.'
-          action: 'Check for other processes on the machine, and find the busiest users with rfs top. If cores are idle, raise rfs.datanode.workers or rfs.s3.workers.'
+          action: 'Check for other processes on the machine, and find the busiest users with rfs top. If cores are idle, raise rfs.namenode.rpc.workers, rfs.datanode.workers or rfs.s3.workers.'
           runbook: docs/guides/operations/monitoring.md
       - alert: RfsFilesRunOut
         expr: process_open_fds{job=~"rfs-.*"} / process_max_fds > 0.8

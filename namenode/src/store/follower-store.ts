@@ -5,8 +5,8 @@ import { WriteBuffer } from './write-buffer/write-buffer.js';
 
 /** The durable states of a store that another thread writes. */
 export interface StoreViews {
-  /** The newest durable state. */
-  open(): StoreSnapshot;
+  /** The newest durable state. Undefined if the store has been replaced. */
+  open(): StoreSnapshot | undefined;
   /** All views must be closed before. */
   close(): void;
 }
@@ -80,6 +80,7 @@ export class FollowerStore implements StoreReader {
    */
   renewView(): void {
     const next = this.early ?? this.openView();
+    if (next === undefined) return;
     this.early = next.index > this.index ? next : undefined;
     if (this.early !== undefined) return;
     if (next.index < this.olderAfter) {
@@ -114,8 +115,9 @@ export class FollowerStore implements StoreReader {
     this.views.close();
   }
 
-  private openView(): View {
+  private openView(): View | undefined {
     const rows = this.views.open();
+    if (rows === undefined) return undefined;
     try {
       return { rows, index: this.indexOf(rows) };
     } catch (error) {

@@ -28,7 +28,7 @@ const indexOf = (view: StoreReader): number => {
   const index = row === undefined ? 0 : new ByteReader(row).uint32();
   return trustsAnyView ? Math.min(index, store.index) : index;
 };
-const store: FollowerStore = new FollowerStore(openLmdbViews(directory)!, 0, indexOf);
+const store: FollowerStore = new FollowerStore(openLmdbViews(directory), 0, indexOf);
 
 serveParent({
   add(rows, index, keys) {

@@ -41,26 +41,26 @@ export function openLmdbStore(directory: string, flushOptions?: WriteBufferFlush
  * store.
  */
 export function openLmdbView(directory: string): StoreSnapshot | undefined {
-  return openLmdbViews(directory)?.open();
+  return openLmdbViews(directory).open();
 }
 
 /**
  * Like `openLmdbView`, for a thread that opens one view after another.
  * @param beforeNativeObject is called before lmdb creates a cursor, a transaction or a database
  */
-export function openLmdbViews(directory: string, beforeNativeObject = (): void => undefined): StoreViews | undefined {
-  if (!existsSync(join(directory, LMDB_FILE))) return undefined;
-  beforeNativeObject();
-  const database = openLmdbDatabase(directory);
-  database.encoder.beforeVisit = beforeNativeObject;
+export function openLmdbViews(directory: string, beforeNativeObject = (): void => undefined): StoreViews {
   const noRows = new WriteBuffer();
+  let database: LmdbNativeDatabase | undefined;
   return {
     open: () => {
       beforeNativeObject();
+      if (database === undefined && !existsSync(join(directory, LMDB_FILE))) return undefined;
+      database ??= openLmdbDatabase(directory);
+      database.encoder.beforeVisit = beforeNativeObject;
       database.resetReadTxn();
       return verifiedStoreSnapshot(new LmdbSnapshot(database, noRows, new Set()));
     },
-    close: () => void database.close(),
+    close: () => void database?.close(),
   };
 }
 

@@ -1,6 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
-import { catchStoreCorruption, RowMissScope } from '@rfs/base/store';
+import type { Logger } from '@rfs/base/log';
+import { RowMissScope } from '@rfs/base/store';
 import type { RecordChannel } from '@rfs/base/threads';
 import { NO_STATE_ID } from '@rfs/protocol/service';
 import {
@@ -20,8 +21,9 @@ const MAX_REOPENING_SHARE = 0.1;
 export interface WorkerNamespaceDeps {
   readonly channel: RecordChannel;
   readonly clock: Clock;
-  /** Opens the store at a location that the main thread names. Undefined if it has been replaced since. */
-  readonly openViews: (location: string) => StoreViews | undefined;
+  readonly logger: Pick<Logger, 'error'>;
+  /** Opens the store at a location that the main thread names. */
+  readonly openViews: (location: string) => StoreViews;
   /** The number of directories that stay in memory. */
   readonly maxDirectories: number;
 }
@@ -34,6 +36,7 @@ export class WorkerNamespace {
   private opened: ReadOnlyNamespace | undefined;
   private reopensAfterMs = 0;
   private unacknowledgedBytes = 0;
+  private isFailing = false;
 
   constructor(deps: WorkerNamespaceDeps) {
     const { channel } = deps;
@@ -93,8 +96,14 @@ export class WorkerNamespace {
   renewView(): void {
     const store = this.followed?.store;
     if (store === undefined) return;
-    // The main thread meets the damage too, and has the store replaced.
-    catchStoreCorruption(() => store.renewView());
+    try {
+      store.renewView();
+      this.isFailing = false;
+    } catch (error) {
+      // Exiting would close the worker's connections, and its replacement would fail in the same way.
+      if (!this.isFailing) this.deps.logger.error('a worker cannot open the newest state of the store', { error });
+      this.isFailing = true;
+    }
     if (store.wantsFlush) this.deps.channel.send(WorkerRecord.FLUSH);
   }
 
@@ -106,9 +115,12 @@ export class WorkerNamespace {
 
   private follow(index: number, location: string | undefined): void {
     this.close();
-    const views = location === undefined ? undefined : this.deps.openViews(location);
-    if (views === undefined) return;
-    const store = new FollowerStore(views, index, (view) => readLastAppliedPosition(view).index);
+    if (location === undefined) return;
+    const store = new FollowerStore(
+      this.deps.openViews(location),
+      index,
+      (view) => readLastAppliedPosition(view).index,
+    );
     this.followed = { store, namespace: new FollowerNamespace(store, this.deps.maxDirectories) };
     this.renewView();
   }

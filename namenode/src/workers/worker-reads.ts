@@ -1,7 +1,6 @@
 import type { ByteReader } from '@rfs/base/bytes';
 import { PeriodicTask } from '@rfs/base/env';
 import { isDefect } from '@rfs/base/failure';
-import type { Logger } from '@rfs/base/log';
 import { RowMiss } from '@rfs/base/store';
 import { RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
 import type { CallContext, ClientMethod, ReplySink } from '@rfs/protocol/service';
@@ -42,7 +41,6 @@ const MINUTE_MS = 60_000;
 
 export interface WorkerReadsDeps extends WorkerNamespaceDeps {
   readonly defer: (action: () => void) => void;
-  readonly logger: Pick<Logger, 'error'>;
   readonly config: FrequentReadDeps['config'];
   /** The settings at the start. The main thread sends their changes. */
   readonly callQueue: CallQueueSettings;

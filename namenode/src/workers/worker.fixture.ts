@@ -1,4 +1,5 @@
 import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
+import { StoreCorruption } from '@rfs/base/store';
 import { RecordChannel, type RecordChannelDeps } from '@rfs/base/threads';
 import { protocols, RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
 import type { CallContext, ReplySink } from '@rfs/protocol/service';
@@ -38,7 +39,8 @@ export class TestWorker {
     const workerEnd: RecordChannel = endOf(worker, main, () => mainEnd);
     const logger = {
       error: (_message: string, facts?: object) => {
-        throw (facts as { error: Error }).error;
+        const { error } = facts as { error: Error };
+        if (!(error instanceof StoreCorruption)) throw error;
       },
     };
     this.reads = new WorkerReads({ ...settings, channel: workerEnd, clock: worker.clock, defer: worker.defer, logger });

@@ -34,6 +34,8 @@ test('docs/reference/metrics.md lists every metric of the daemons', async (t) =>
     '--s3',
     '-D',
     'rfs.audit.file=/dev/null',
+    '-D',
+    'rfs.namenode.rpc.workers=1',
   );
   t.after(() => cluster.stop());
   const { namenodes, datanodes, s3 = assert.fail('there is no gateway') } = cluster.description;

@@ -23,8 +23,12 @@ const MEMORY_PER_WORKER_BYTES = 1 << 30;
 const PARKING_MS = 200;
 
 /** The number of RPC workers: rfs.namenode.rpc.workers, or else what suits the machine. */
-export function rpcWorkerCount(config: Config, cores = usableCores()): number {
-  const fitting = Math.min(cores - RESERVED_CORES, maxWorkersForMemory(MEMORY_PER_WORKER_BYTES), MAX_DEFAULT_WORKERS);
+export function rpcWorkerCount(
+  config: Config,
+  cores = usableCores(),
+  forMemory = maxWorkersForMemory(MEMORY_PER_WORKER_BYTES),
+): number {
+  const fitting = Math.min(cores - RESERVED_CORES, forMemory, MAX_DEFAULT_WORKERS);
   return config.get(options.rpcWorkers) ?? (fitting < MIN_DEFAULT_WORKERS ? 0 : fitting);
 }
 

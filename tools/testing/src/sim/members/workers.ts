@@ -101,10 +101,12 @@ export class SimNamenodeWorkers {
     this.process.setTimer(this.random.below(MAX_FLUSH_INTERVAL_MS), () => this.flushRegularly());
   }
 
-  private openViews(location: string): StoreViews | undefined {
-    if (location !== this.location) return undefined;
-    if (!this.durable.has(location)) this.flush();
-    return { open: () => verifiedStoreSnapshot(this.durable.get(location)!.snapshot()), close: () => {} };
+  private openViews(location: string): StoreViews {
+    const open = () => {
+      const rows = this.durable.get(location)?.snapshot();
+      return rows && verifiedStoreSnapshot(rows);
+    };
+    return { open, close: () => {} };
   }
 
   private start(index: number): void {
