@@ -42,7 +42,7 @@ export function recoverBlockGroup(
 async function synchronize(
   command: RecoveringBlockProto,
   policy: ErasureCodingPolicy,
-  { replicas, failed }: RecoveryCandidates,
+  { replicas, failed, stale }: RecoveryCandidates,
   { log, commit }: RecoveryOptions,
 ): Promise<void> {
   const { dataUnits, cellSizeBytes } = policy;
@@ -56,10 +56,11 @@ async function synchronize(
     group.lengthBytes,
   );
   if (stripes === 0) {
-    // The namenode will try again, without datanodes that are dead.
     const mayHaveCell = failed + internalBlocks.filter(({ info }) => info.lengthBytes >= cellSizeBytes).length;
-    if (failed > 0 && mayHaveCell >= dataUnits)
-      throw new Error(`${failed} datanodes that may have stripes of ${formatBlock(group)} do not respond`);
+    // The namenode will try again, without datanodes that are dead. Stale internal blocks are not awaited, but they leave
+    // the deletion to the namenode, which refuses it if bytes are known to have been written.
+    if (failed > stale && mayHaveCell - stale >= dataUnits)
+      throw new Error(`${failed - stale} datanodes that may have stripes of ${formatBlock(group)} do not respond`);
     const unlisted = requiredDatanodeCount(policy) - new Set(command.blockIndices).size;
     const rfsIsConclusive = mayHaveCell + unlisted < dataUnits;
     return commit({

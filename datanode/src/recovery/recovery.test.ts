@@ -242,9 +242,9 @@ test('nothing is committed when no replica could be updated', async () => {
 
 /**
  * Recovers a group of XOR-2-1 with cells of 1024 bytes, whose internal blocks have these lengths. -1 is a silent
- * datanode.
+ * datanode. The internal block `staleIndex` has an old generation stamp.
  */
-async function recoverGroup(t: TestContext, lengths: readonly number[], ackedBytes = 0) {
+async function recoverGroup(t: TestContext, lengths: readonly number[], ackedBytes = 0, staleIndex = -1) {
   const nodes = await cluster();
   t.after(() => Promise.all(nodes.map((node) => node.end())));
   for (const [index, length] of lengths.entries()) {
@@ -252,7 +252,7 @@ async function recoverGroup(t: TestContext, lengths: readonly number[], ackedByt
     if (length <= 0) continue;
     const writer = await createTestReplica(
       nodes[index]!.replicas.store,
-      makeTestBlock(internalBlockId(blockGroupId(1), index)),
+      makeTestBlock(internalBlockId(blockGroupId(1), index), index === staleIndex ? 1000 : 1001),
     );
     await writer.write(seededBytes(length), checksumsOf(TEST_CHECKSUM_FORMAT, seededBytes(length)));
   }
@@ -294,6 +294,12 @@ test('a block group without a whole stripe is deleted, unless a silent datanode 
   assert.equal((await recoverGroup(t, [1024, 500, 0])).length, 'deleted at once');
   assert.equal((await recoverGroup(t, [500, 0, -1])).length, 'deleted at once');
   await assert.rejects(recoverGroup(t, [1024, 500, -1]), /1 datanodes that may have stripes/);
+});
+
+test('a stale internal block does not hold up the recovery of a group without a whole stripe', async (t) => {
+  assert.equal((await recoverGroup(t, [1024, 500, 1024], 0, 2)).length, 'deleted');
+  assert.equal((await recoverGroup(t, [500, -1, 1024], 0, 2)).length, 'deleted');
+  await assert.rejects(recoverGroup(t, [1024, -1, 1024], 0, 2), /1 datanodes that may have stripes/);
 });
 
 test('a recovery goes on without a datanode only if it is silent and the others have all acknowledged bytes', async () => {
