@@ -1,7 +1,7 @@
 // Part of `npm run build`: bundles the published client into dist/bundle, with what it needs of the private packages.
 // dist/metafile.json says what that is. The licence notices and a test are made from it.
 import { execFile } from 'node:child_process';
-import { rmSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
@@ -15,6 +15,15 @@ const withoutAddon = {
   setup: ({ onLoad }) =>
     onLoad({ filter: /base.dist.system.addon\.js$/ }, () => ({
       contents: 'export const addon = undefined, addonUnavailableReason = undefined;',
+    })),
+};
+
+/** esbuild keeps the docstrings of members, and has no option to remove comments but keep lines. */
+const withoutDocstrings = {
+  name: 'without docstrings',
+  setup: ({ onLoad }) =>
+    onLoad({ filter: /common.(base|protocol|client).dist.*\.js$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8').replace(/^ +\/\*\*\s.*?\*\/\n/gms, ''),
     })),
 };
 
@@ -39,14 +48,14 @@ const common = {
 
 rmSync(join(DIST, 'bundle'), { recursive: true, force: true });
 const [{ metafile }] = await Promise.all([
-  build({ ...common, format: 'esm', splitting: true, plugins: [withoutAddon], metafile: true }),
+  build({ ...common, format: 'esm', splitting: true, plugins: [withoutAddon, withoutDocstrings], metafile: true }),
   // For loaders that cannot require an ES module, such as that of Jest.
   build({
     ...common,
     format: 'cjs',
     outExtension: { '.js': '.cjs' },
     define: { 'import.meta.url': '__filename' },
-    plugins: [withoutAddon, withSharedClient],
+    plugins: [withoutAddon, withoutDocstrings, withSharedClient],
   }),
   // The declaration files.
   promisify(execFile)(TSC, ['--project', join(import.meta.dirname, 'tsconfig.declarations.json')]),

@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { test } from 'node:test';
 import { BlockOpResponseProto, OpReplaceBlockProto, Status, StorageTypeProto } from '@rfs/protocol/messages';
-import { Op } from '@rfs/protocol/transfer';
+import { DataConnection, Op } from '@rfs/protocol/transfer';
 import { HOUR_MS, ScannerFixture } from '../scanner/scanner.fixture.js';
 import { makeTestBlock, storeTestReplica } from '../store/store.fixture.js';
 import { readTestBlock, testClientContext } from '../transfer/client.fixture.js';
 import { TransferTestDatanode } from '../transfer/node.fixture.js';
 import { blockToProto } from '../transfer/proto-conversions.js';
-import { DataConnection } from '../transfer/wire/connection.js';
 import {
   assertReplicaContent,
   COMPRESSIBLE_TEST_DATA,

@@ -15,7 +15,7 @@ import {
   SASL_TRANSFER_MAGIC,
 } from '@rfs/protocol/sasl';
 import { BlockKeys, type BlockOperation, blockTokenLogin, EMPTY_TOKEN } from '@rfs/protocol/tokens';
-import { Op, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import { DataConnection, Op, writeDelimitedMessage } from '@rfs/protocol/transfer';
 import { createTestAccessControl, TEST_BLOCK_KEYS, type TestSecuritySettings } from './access.fixture.js';
 import {
   replicaDataPathOnNode,
@@ -30,7 +30,6 @@ import { TEST_BLOCK_POOL_ID, TransferTestDatanode } from './node.fixture.js';
 import { blockToProto } from './proto-conversions.js';
 import { requiredAccessForRead } from './requested-access.js';
 import { copyReplicaToDatanodes } from './sending/replica-copier.js';
-import { DataConnection } from './wire/connection.js';
 
 type Message = messages.DataTransferEncryptorMessageProto;
 const Message = messages.DataTransferEncryptorMessageProto;

@@ -1,7 +1,7 @@
 import { MAX_DEFERRED_NOTIFICATIONS, type ThreadChannel } from '@rfs/base/threads';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import type { TransferCounters } from './counters.js';
 import type { MainThreadConnectionCalls } from './main-thread-calls.js';
-import type { DataConnection } from './wire/connection.js';
 
 /** The deferred notifications of 32 workers concern at most this many connections. */
 const MAX_UNREPORTED = 32 * MAX_DEFERRED_NOTIFICATIONS;

@@ -15,14 +15,18 @@ import {
   StorageTypeProto,
   type TokenProto,
 } from '@rfs/protocol/messages';
-import { encodePacketBuffers, Op } from '@rfs/protocol/transfer';
+import type { Packet } from '@rfs/protocol/transfer';
+import {
+  DataConnection,
+  type DataConnectionContext,
+  encodePacketBuffers,
+  Op,
+  ReceiveSegmentPool,
+  tcpTransferNetwork,
+} from '@rfs/protocol/transfer';
 import { type Block, ChecksumType, checksumsOf, findBadChunk } from '../store/index.js';
 import { TEST_BLOCK_POOL_ID, type TransferTestDatanode } from './node.fixture.js';
 import { blockToProto } from './proto-conversions.js';
-import { DataConnection, type DataConnectionContext } from './wire/connection.js';
-import { tcpTransferNetwork } from './wire/node-sockets.js';
-import type { Packet } from './wire/packet.js';
-import { ReceiveSegmentPool } from './wire/receive-segments.js';
 
 export const TEST_CLIENT_CHECKSUM_FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
 

@@ -1,9 +1,9 @@
 import { pause } from '@rfs/base/env';
 import { backoffDelayMs } from '@rfs/base/failure';
 import { refusalError } from '@rfs/protocol/exceptions';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { type Block, formatBlock } from '../store/index.js';
 import type { DataTransferDeps } from './service.js';
-import type { DataConnection } from './wire/connection.js';
 
 const RETRY_BACKOFF = { firstMs: 50, maxMs: 1000 };
 

@@ -2,8 +2,8 @@ import { RingBuffer } from '@rfs/base/collections';
 import { BandwidthThrottler, type Clock } from '@rfs/base/env';
 import type { ClientOperationHeaderProto } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
+import type { TransferNetwork } from '@rfs/protocol/transfer';
 import { BACKGROUND_IO_CLIENT } from '../store/index.js';
-import type { TransferNetwork } from './wire/sockets.js';
 
 /** A client yields to other clients after this many bytes. Transferring the smaller amount takes about 0.5 ms. */
 const SHARED_SLICE_BYTES = 1 << 20;

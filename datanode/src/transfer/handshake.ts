@@ -1,22 +1,8 @@
-import {
-  BlockOpResponseProto,
-  type DatanodeIDProto,
-  DataTransferEncryptorMessageProto,
-  Status,
-  type TokenProto,
-} from '@rfs/protocol/messages';
-import {
-  type DataTransferHandshakeChannel,
-  type DataTransferSaslPolicy,
-  MAX_HANDSHAKE_BYTES,
-  runDataTransferSaslClient,
-  runDataTransferSaslServer,
-  SASL_TRANSFER_MAGIC,
-} from '@rfs/protocol/sasl';
+import { BlockOpResponseProto, type DatanodeIDProto, Status, type TokenProto } from '@rfs/protocol/messages';
+import { type DataTransferSaslPolicy, runDataTransferSaslServer, SASL_TRANSFER_MAGIC } from '@rfs/protocol/sasl';
+import { ConnectionLost, DataConnection, handshakeChannelOf, logInAtDataPort } from '@rfs/protocol/transfer';
 import type { BlockAccessControl } from './access.js';
 import type { DataTransferDeps } from './service.js';
-import { DataConnection } from './wire/connection.js';
-import { ConnectionLost } from './wire/connection-lost.js';
 
 /** The timeout for a client's handshake. Hadoop's client may request its key from a namenode after it has connected. */
 const HANDSHAKE_TIMEOUT_MS = 30_000;
@@ -24,13 +10,6 @@ const HANDSHAKE_TIMEOUT_MS = 30_000;
 const PLAIN_REFUSED =
   'This datanode requires a SASL handshake. Give the client the dfs.data.transfer.protection of the cluster, and set ' +
   'dfs.encrypt.data.transfer on the namenodes if the datanodes have it';
-
-function channelOf(connection: DataConnection): DataTransferHandshakeChannel {
-  return {
-    send: (message) => connection.sendMessage(DataTransferEncryptorMessageProto, message),
-    next: () => connection.nextMessage(DataTransferEncryptorMessageProto, MAX_HANDSHAKE_BYTES),
-  };
-}
 
 /** Resolves to true when the client has logged in. Otherwise the connection is being closed. */
 export async function acceptSaslHandshake(
@@ -41,7 +20,7 @@ export async function acceptSaslHandshake(
   const timer = connection.context.clock.setTimer(HANDSHAKE_TIMEOUT_MS, () => connection.destroy());
   try {
     if ((await connection.nextInt32()) === SASL_TRANSFER_MAGIC) {
-      connection.protect(await runDataTransferSaslServer(channelOf(connection), policy));
+      connection.protect(await runDataTransferSaslServer(handshakeChannelOf(connection), policy));
       return true;
     }
     access.refused('plain', connection.remoteAddress, PLAIN_REFUSED);
@@ -71,15 +50,6 @@ export async function connectToPeer(
   if (!(await isPeer(host, xferPort))) throw new Error(`no namenode knows a datanode at ${host}:${xferPort}`);
   const connection = await DataConnection.connect(context, host, xferPort, idleLimitMs);
   const login = access.loginFor(poolId, token);
-  if (login === undefined) return connection;
-  try {
-    const magic = Buffer.allocUnsafe(4);
-    magic.writeInt32BE(SASL_TRANSFER_MAGIC);
-    connection.send(magic);
-    connection.protect(await runDataTransferSaslClient(channelOf(connection), login));
-    return connection;
-  } catch (error) {
-    connection.destroy();
-    throw error;
-  }
+  if (login !== undefined) await logInAtDataPort(connection, login);
+  return connection;
 }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { blake3 } from '@rfs/base/checksum';
 import type { BlockId } from '@rfs/base/ids';
 import { BlockOpResponseProto, OpReplaceBlockProto, Status, StorageTypeProto } from '@rfs/protocol/messages';
-import { Op } from '@rfs/protocol/transfer';
+import { DataConnection, Op } from '@rfs/protocol/transfer';
 import { subdirOf } from '../store/index.js';
 import {
   readTestBlock,
@@ -16,7 +16,6 @@ import {
 } from './client.fixture.js';
 import { TransferTestDatanode } from './node.fixture.js';
 import { blockToProto } from './proto-conversions.js';
-import { DataConnection } from './wire/connection.js';
 
 const client = testClientContext();
 

@@ -9,7 +9,7 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
-import { Op } from '@rfs/protocol/transfer';
+import { type DataConnection, formatPeerAddress, isConnectionError, Op } from '@rfs/protocol/transfer';
 import { BACKGROUND_IO_CLIENT, type Block, formatBlock } from '../store/index.js';
 import { requireCurrentWriter } from './current-writer.js';
 import { connectToPeer } from './handshake.js';
@@ -20,12 +20,8 @@ import {
   storageTypeFromProto,
 } from './proto-conversions.js';
 import { BlockReceiver } from './receiving/block-receiver.js';
-
 import { copyReplicaToDatanodes } from './sending/replica-copier.js';
-
 import type { DataTransferDeps } from './service.js';
-import { type DataConnection, formatPeerAddress } from './wire/connection.js';
-import { isConnectionError } from './wire/connection-lost.js';
 
 /** The space that a moved replica may need if the request does not have its length. */
 const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;

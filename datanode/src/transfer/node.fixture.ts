@@ -12,6 +12,8 @@ import { seededRandom, systemClock } from '@rfs/base/system';
 import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
+import type { DataConnectionContext, SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
+import { tcpTransferNetwork } from '@rfs/protocol/transfer';
 import { declareLatencyHistograms } from '../node/metrics/latencies.js';
 import {
   type Block,
@@ -36,14 +38,11 @@ import {
 import { createTestAccessControl, type TestSecuritySettings, testAccessSettings } from './access.fixture.js';
 import { newSharedCounterMemory, transferCountersForThread } from './counters.js';
 import { newTrafficThrottles } from './fair-share.js';
+import { listenOnLoopback } from './handoff.fixture.js';
 import type { MainThreadCalls } from './main-thread-calls.js';
 import { PeerLatencies } from './receiving/peer-latencies.js';
 import type { DataTransferDeps } from './service.js';
 import { ShortCircuitRegistry } from './short-circuit/registry.js';
-import type { DataConnectionContext } from './wire/connection.js';
-import { listenOnLoopback } from './wire/handoff.fixture.js';
-import { tcpTransferNetwork } from './wire/node-sockets.js';
-import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
 export const TEST_BLOCK_POOL_ID = 'BP-1-127.0.0.1-1';
 const NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: TEST_BLOCK_POOL_ID };

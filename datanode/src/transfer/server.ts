@@ -18,7 +18,8 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
-import { Op } from '@rfs/protocol/transfer';
+import type { SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
+import { ConnectionLost, DataConnection, Op } from '@rfs/protocol/transfer';
 import type { AdmittedConnections } from './admitted-connections.js';
 import { DECODING_LIMITS, serveBlockGroupChecksum } from './block-groups/group-checksum.js';
 import { recordTransferRequest } from './counters.js';
@@ -38,9 +39,6 @@ import {
 import { checksumBlock, copyBlock, readBlock } from './sending/read-operation.js';
 import type { DataTransferDeps } from './service.js';
 import { runTracedOperation } from './tracing.js';
-import { DataConnection } from './wire/connection.js';
-import { ConnectionLost } from './wire/connection-lost.js';
-import type { SocketHandler, TransferSocket } from './wire/sockets.js';
 
 /**
  * A request has its token inside, so it is read before its caller is authorized. The longest one has a pipeline of 512

@@ -3,6 +3,7 @@ import type { BandwidthThrottler, Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { ThreadChannel } from '@rfs/base/threads';
 import type { Tracer } from '@rfs/base/tracing';
+import type { DataConnectionContext } from '@rfs/protocol/transfer';
 import type { FileSystem, ReplicaReaderFactory } from '../store/index.js';
 import type { BlockAccessControl } from './access.js';
 import type { RemoteBlockReaders } from './block-groups/remote-internal-blocks.js';
@@ -11,7 +12,6 @@ import type { FairShareScheduler } from './fair-share.js';
 import type { MainThreadCalls } from './main-thread-calls.js';
 import type { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
 import type { SilentSuccessorMonitor } from './receiving/silent-successors.js';
-import type { DataConnectionContext } from './wire/connection.js';
 
 export interface TransferSettings {
   /** A transfer times out when nothing arrives for this long (dfs.client.socket-timeout). */

@@ -1,7 +1,7 @@
 import type { ClientOperationHeaderProto } from '@rfs/protocol/messages';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { parentSpanOfRequest, traceInfoOf } from '@rfs/protocol/transfer';
 import type { DataTransferDeps } from './service.js';
-import type { DataConnection } from './wire/connection.js';
 
 interface TracedRequest {
   readonly header: ClientOperationHeaderProto;

@@ -10,7 +10,7 @@ import {
   Status,
   StorageTypeProto,
 } from '@rfs/protocol/messages';
-import { Op, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
+import { ConnectionLost, DataConnection, Op, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
 import { checksumsOf, type FileSystem, formatBlock, subdirOf } from '../store/index.js';
 import {
   readBlockOverConnection,
@@ -25,8 +25,6 @@ import {
 } from './client.fixture.js';
 import { TransferTestDatanode } from './node.fixture.js';
 import { blockToProto } from './proto-conversions.js';
-import { DataConnection } from './wire/connection.js';
-import { ConnectionLost } from './wire/connection-lost.js';
 
 const client = testClientContext();
 

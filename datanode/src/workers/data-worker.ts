@@ -8,6 +8,14 @@ import type { Tracer } from '@rfs/base/tracing';
 import type { ClientSettings } from '@rfs/client/settings';
 import type { TokenRevocations } from '@rfs/protocol/tokens';
 import {
+  connectInProcess,
+  type DataConnection,
+  type DataConnectionContext,
+  OpenDataConnections,
+  ReceiveSegmentPool,
+  type TransferNetwork,
+} from '@rfs/protocol/transfer';
+import {
   createLocalJobRunner,
   type DiskSet,
   ReplicaChangeCounters,
@@ -22,22 +30,16 @@ import {
   type BlockAccessSettings,
   BlockGroupReconstructor,
   copyReplicaToDatanodes,
-  type DataConnection,
-  type DataConnectionContext,
   type DataTransferDeps,
   DomainSocketServer,
   FairShareScheduler,
   InProcessReads,
-  LoopbackConnection,
   type MainThreadCalls,
-  OpenDataConnections,
-  ReceiveSegmentPool,
   RemoteBlockReaders,
   ReplicaPull,
   SilentSuccessorMonitor,
   type TransferCounters,
   type TransferLatencies,
-  type TransferNetwork,
   TransferServer,
   type TransferSettings,
   transferCountersForThread,
@@ -114,7 +116,7 @@ export class DataWorker {
     this.domainSocket = new DomainSocketServer(this.context, settings, this.admissions, service);
     this.localReads = new InProcessReads(
       service,
-      (events) => new LoopbackConnection((socket) => this.dataPort.accept(socket), events, clock),
+      () => connectInProcess(this.context, settings.readTimeoutMs, (socket) => this.dataPort.accept(socket)),
       options.workers,
     );
   }

@@ -6,7 +6,13 @@ import { isFailure } from '@rfs/base/failure';
 import type { DfsClient } from '@rfs/client/dfs';
 import * as messages from '@rfs/protocol/messages';
 import { callAsync, type MessageOf, protocols, type ReconnectingRpcClient } from '@rfs/protocol/rpc';
-import { encodePacketBuffers, Op, TransferReader, writeDataTransferOp } from '@rfs/protocol/transfer';
+import {
+  encodePacketBuffers,
+  Op,
+  ReceiveBuffer,
+  ReceiveSegmentPool,
+  writeDataTransferOp,
+} from '@rfs/protocol/transfer';
 import { dfsClientOf, ProcessCluster, rpcClientOf, until } from './cluster/index.js';
 
 type Methods = typeof protocols.client.methods;
@@ -44,7 +50,11 @@ async function call<Name extends keyof Methods & string>(name: Name, request: Me
 /** Sends a request to a data port. `next` returns null when the datanode has closed the connection. */
 function send(datanode: messages.DatanodeInfoProto, encode: (writer: ByteWriter) => void) {
   const socket = connect(datanode.id.xferPort, datanode.id.ipAddr);
-  const [chunks, reader, writer] = [socket[Symbol.asyncIterator](), new TransferReader(), new ByteWriter(512)];
+  const [chunks, reader, writer] = [
+    socket[Symbol.asyncIterator](),
+    new ReceiveBuffer(new ReceiveSegmentPool()),
+    new ByteWriter(512),
+  ];
   encode(writer);
   socket.write(writer.copy());
   async function next<Message>(codec: Parameters<typeof reader.nextMessage<Message>>[0]): Promise<Message | null> {
@@ -53,7 +63,7 @@ function send(datanode: messages.DatanodeInfoProto, encode: (writer: ByteWriter)
       if (message !== null) return message;
       const { value } = await chunks.next().catch(() => ({ value: undefined }));
       if (value === undefined) return null;
-      reader.push(value);
+      reader.append(value);
     }
   }
   return { socket, next };

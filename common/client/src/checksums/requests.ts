@@ -1,4 +1,4 @@
-import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { ByteWriter } from '@rfs/base/bytes';
 import {
   type BlockChecksumOptionsProto,
   BlockOpResponseProto,
@@ -11,7 +11,7 @@ import {
   Status,
   type TokenProto,
 } from '@rfs/protocol/messages';
-import { Op, TransferReader, writeDataTransferOp } from '@rfs/protocol/transfer';
+import { ConnectionLost, Op, writeDataTransferOp } from '@rfs/protocol/transfer';
 import type { DatanodeDialer } from '../network/index.js';
 
 /** Builds a request for the checksum of the first `numBytes` bytes of a replica. */
@@ -57,33 +57,17 @@ export async function requestChecksum(
   timeoutMs: number,
   dialer: DatanodeDialer,
 ): Promise<OpBlockChecksumResponseProto | string> {
-  const transfer = new TransferReader();
-  let done: (outcome: OpBlockChecksumResponseProto | string) => void = () => {};
-  const outcome = new Promise<OpBlockChecksumResponseProto | string>((resolve) => {
-    done = resolve;
-  });
-  const socket = await dialer.dial(node, token, {
-    bytes: (chunk, lent) => {
-      try {
-        transfer.push(chunk, lent);
-        const response = transfer.nextMessage(BlockOpResponseProto);
-        if (response === null) return true;
-        const sum = response.status === Status.SUCCESS ? response.checksumResponse : undefined;
-        done(sum ?? response.message ?? `status ${response.status}`);
-      } catch (error) {
-        if (!(error instanceof MalformedBytes)) throw error;
-        done(error.message);
-      }
-      return true;
-    },
-    closed: (error) => done(error?.message ?? 'the datanode closed the connection'),
-  });
-  if (socket instanceof Error) return socket.message;
-  socket.expect(timeoutMs);
-  socket.send([request]);
+  const connection = await dialer.dial(node, token);
+  if (connection instanceof Error) return connection.message;
+  connection.idleLimitMs = timeoutMs;
+  connection.send(request);
   try {
-    return await outcome;
+    const { status, checksumResponse, message } = await connection.nextMessage(BlockOpResponseProto);
+    return (status === Status.SUCCESS ? checksumResponse : undefined) ?? message ?? `status ${status}`;
+  } catch (error) {
+    if (!(error instanceof ConnectionLost)) throw error;
+    return error.message;
   } finally {
-    socket.destroy();
+    connection.destroy();
   }
 }

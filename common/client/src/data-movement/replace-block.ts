@@ -1,6 +1,4 @@
-import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
-import type { FailureError } from '@rfs/base/failure';
 import { refusalError } from '@rfs/protocol/exceptions';
 import {
   BlockOpResponseProto,
@@ -11,7 +9,7 @@ import {
   type StorageTypeProto,
   type TokenProto,
 } from '@rfs/protocol/messages';
-import { Op, TransferReader, writeDataTransferOp } from '@rfs/protocol/transfer';
+import { ConnectionLost, Op } from '@rfs/protocol/transfer';
 import type { DatanodeDialer } from '../network/index.js';
 
 /**
@@ -57,68 +55,33 @@ export class BlockPinned extends Error {
  */
 export async function replaceBlock(
   { dialer, clock }: { readonly dialer: DatanodeDialer; readonly clock: Clock },
-  move: ReplicaMove,
+  { block, source, proxy, target, storageType, movesShared }: ReplicaMove,
   token: TokenProto,
-  options: ReplaceBlockOptions,
+  { moveTimeoutMs, stop }: ReplaceBlockOptions,
 ): Promise<void> {
-  const { id } = move.target;
-  const reader = new TransferReader();
-  let settle: (result: Error | null) => void = () => undefined;
-  const ended = new Promise<Error | null>((resolve) => {
-    settle = resolve;
-  });
-  const startedMs = clock.monotonicMs();
-  const socket = await dialer.dial(id, token, {
-    bytes: (chunk) => {
-      reader.push(chunk);
-      const late = options.moveTimeoutMs > 0 && clock.monotonicMs() - startedMs > options.moveTimeoutMs;
-      const result = outcome(reader, late);
-      if (result !== undefined) settle(result);
-      return true;
-    },
-    closed: (error) => settle(error ?? new Error(`datanode ${id.ipAddr}:${id.xferPort} closed the connection`)),
-  });
-  if (socket instanceof Error) throw refused(socket);
-  const stopped = (): void => settle(new Error('the move was stopped'));
-  options.stop.addEventListener('abort', stopped);
-  if (options.stop.aborted) stopped();
-  socket.expect(IDLE_TIMEOUT_MS);
-  socket.send([request(move, token)]);
-  const result = await ended;
-  options.stop.removeEventListener('abort', stopped);
-  socket.destroy();
-  if (result !== null) throw result instanceof BlockPinned ? result : refused(result);
-}
-
-/** Null when the target has the block, undefined while it is being copied, or an error. */
-function outcome(reader: TransferReader, late: boolean): Error | null | undefined {
-  try {
-    for (;;) {
-      const reply = reader.nextMessage(BlockOpResponseProto);
-      if (reply === null) return undefined;
-      if (reply.status === Status.SUCCESS) return null;
-      if (reply.status === Status.ERROR_BLOCK_PINNED) return new BlockPinned(reply.message ?? 'the block is pinned');
-      if (reply.status !== Status.IN_PROGRESS) return new Error(reply.message ?? `status ${reply.status}`);
-      if (late) return new Error('Block move timed out');
-    }
-  } catch (error) {
-    if (error instanceof MalformedBytes) return error;
-    throw error;
-  }
-}
-
-function request({ block, source, proxy, storageType, movesShared }: ReplicaMove, token: TokenProto): Uint8Array {
-  const writer = new ByteWriter(512);
-  writeDataTransferOp(writer, Op.REPLACE_BLOCK, OpReplaceBlockProto, {
+  const deadlineMs = clock.monotonicMs() + (moveTimeoutMs || Number.POSITIVE_INFINITY);
+  const connection = await dialer.dial(target.id, token);
+  if (connection instanceof Error) throw refusalError('IOException', connection.message);
+  connection.idleLimitMs = IDLE_TIMEOUT_MS;
+  connection.sendOp(Op.REPLACE_BLOCK, OpReplaceBlockProto, {
     header: { block, token },
     delHint: source.id.datanodeUuid,
     source: proxy,
     storageType,
     rfsMoveShared: movesShared,
   });
-  return writer.copy();
-}
-
-function refused(error: Error): FailureError {
-  return refusalError('IOException', error.message);
+  try {
+    for (;;) {
+      const { status, message } = await connection.abortable(connection.nextMessage(BlockOpResponseProto), stop);
+      if (status === Status.SUCCESS) return;
+      if (status === Status.ERROR_BLOCK_PINNED) throw new BlockPinned(message ?? 'the block is pinned');
+      if (status !== Status.IN_PROGRESS) throw refusalError('IOException', message ?? `status ${status}`);
+      if (clock.monotonicMs() > deadlineMs) throw refusalError('IOException', 'Block move timed out');
+    }
+  } catch (error) {
+    if (!(error instanceof ConnectionLost)) throw error;
+    throw refusalError('IOException', stop.aborted ? 'the move was stopped' : error.message);
+  } finally {
+    connection.destroy();
+  }
 }

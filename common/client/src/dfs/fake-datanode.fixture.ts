@@ -20,7 +20,8 @@ import {
   makeAck,
   Op,
   type Packet,
-  TransferReader,
+  ReceiveBuffer,
+  ReceiveSegmentPool,
   writeDelimitedMessage,
 } from '@rfs/protocol/transfer';
 
@@ -113,7 +114,7 @@ class Session {
   private readonly node: FakeDatanode;
   private readonly others: ReadonlyMap<string, FakeDatanode>;
   private readonly socket: net.Socket;
-  private readonly reader = new TransferReader();
+  private readonly reader = new ReceiveBuffer(new ReceiveSegmentPool());
   private op: number | undefined;
   private write: OpWriteBlockProto | undefined;
   private packets = 0;
@@ -126,7 +127,7 @@ class Session {
   }
 
   take(chunk: Buffer): void {
-    this.reader.push(chunk);
+    this.reader.append(chunk);
     while (this.step());
   }
 
@@ -206,18 +207,17 @@ class Session {
       this.packets++;
       if (packet.last && packet.sync) this.node.synced.add(blockId);
       const old = blocks.get(blockId) ?? Buffer.alloc(0);
-      assert.ok(packet.offsetInBlock <= old.length, `offset ${packet.offsetInBlock} of ${old.length}`);
+      assert.ok(packet.offset <= old.length, `offset ${packet.offset} of ${old.length}`);
       const { checksums } = packet;
-      const isGood = verifyChunkCrcs(packet.buffer, packet.dataAt, packet.dataLength, checksums, 0, CHUNK_BYTES) < 0;
+      const isGood = verifyChunkCrcs(packet.data, 0, packet.dataLength, checksums, 0, CHUNK_BYTES) < 0;
       assert.ok(isGood, 'the checksums of a packet are correct');
       const fits =
-        packet.offsetInBlock % CHUNK_BYTES === 0 ||
-        packet.dataLength <= CHUNK_BYTES - (packet.offsetInBlock % CHUNK_BYTES);
+        packet.offset % CHUNK_BYTES === 0 || packet.dataLength <= CHUNK_BYTES - (packet.offset % CHUNK_BYTES);
       assert.ok(fits, 'a packet begins at a chunk boundary, or completes a chunk');
-      const length = Math.max(old.length, packet.offsetInBlock + packet.dataLength);
+      const length = Math.max(old.length, packet.offset + packet.dataLength);
       const bytes = Buffer.alloc(length);
       old.copy(bytes);
-      packet.data.copy(bytes, packet.offsetInBlock);
+      bytes.set(packet.data, packet.offset);
       blocks.set(blockId, bytes);
       for (const { id } of request.targets) this.others.get(id.hostName)?.blocks.set(blockId, bytes);
       if (faults.badAck?.packet === this.packets - 1) {

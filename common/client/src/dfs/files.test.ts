@@ -29,7 +29,7 @@ async function put(client: DfsClient, path: string, bytes: Buffer, pieceBytes = 
 
 async function get(client: DfsClient, path: string, position = 0, length?: number): Promise<Buffer> {
   const pieces: Uint8Array[] = [];
-  for await (const piece of (await client.open(path)).stream(position, length)) pieces.push(piece);
+  for await (const piece of (await client.open(path)).stream(position, length)) pieces.push(Buffer.from(piece));
   return Buffer.from(pieces.flatMap((piece) => [...piece]));
 }
 
@@ -288,7 +288,7 @@ test('when all replicas failed, they are tried again, as often as configured', a
   // Each attempt reads half of the block. Three attempts are allowed, and that is enough.
   assert.ok((await get(client, '/a')).equals(bytes));
   cluster!.node('dn1').faults.cutReadAfter = 0;
-  await assert.rejects(get(client, '/a'), /Could not obtain block.*the datanode closed the connection/);
+  await assert.rejects(get(client, '/a'), /Could not obtain block.*closed the connection/);
 });
 
 test('a reader that stops early closes its connection', async () => {

@@ -21,7 +21,7 @@ async function start(t: TestContext) {
   const client = cluster.client({}, undefined, clock);
   const pieces: Uint8Array[] = [];
   const read = async (): Promise<void> => {
-    for await (const piece of (await client.open('/a')).stream()) pieces.push(piece);
+    for await (const piece of (await client.open('/a')).stream()) pieces.push(Buffer.from(piece));
     assert.ok(Buffer.concat(pieces.splice(0)).equals(BYTES));
   };
   return { clock, client, read, pieces, first: cluster.node('dn1'), second: cluster.node('dn2') };

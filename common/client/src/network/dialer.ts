@@ -1,11 +1,26 @@
 import type { Clock } from '@rfs/base/env';
-import { systemNetwork } from '@rfs/base/network';
+import { type ConnectOptions, systemNetwork } from '@rfs/base/network';
 import type { DataEncryptionKeyProto, DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
 import { DataTransferHandshakeRefused, type DataTransferLogin, encryptionKeyLogin } from '@rfs/protocol/sasl';
 import { blockTokenLogin } from '@rfs/protocol/tokens';
+import {
+  ConnectionLost,
+  DataConnection,
+  type DataConnectionContext,
+  logInAtDataPort,
+  OpenDataConnections,
+  ReceiveSegmentPool,
+  transferNetworkOver,
+} from '@rfs/protocol/transfer';
 import type { ClientSettings } from '../settings/index.js';
-import { type DataSocket, type DataSocketEvents, type DialEnv, dialDatanode } from './data-socket.js';
-import { dialWithSaslHandshake } from './handshake.js';
+
+/**
+ * The memory that all clients of this thread receive into; a gateway has a client for each user. A usual segment has room for
+ * two of the largest packets that an rfs datanode sends, and a small one for the shortest range of a ReadSizer.
+ */
+const pool = new ReceiveSegmentPool(1, { usualBytes: 1088 * 1024, amongManyBytes: 144 * 1024, keptSegments: 16 });
+
+const HANDSHAKE_ADVICE = 'Does it have the same dfs.data.transfer.protection and dfs.encrypt.data.transfer?';
 
 /** Gets a key for the encrypted handshake; undefined when the cluster has no dfs.encrypt.data.transfer. */
 export type EncryptionKeySource = () => Promise<DataEncryptionKeyProto | undefined>;
@@ -19,9 +34,8 @@ interface CachedKey {
 /** Opens connections to the data ports of one cluster, with the handshake that it requires (SaslDataTransferClient). */
 export class DatanodeDialer {
   private readonly settings: ClientSettings;
-  private readonly env: DialEnv;
+  private readonly context: DataConnectionContext;
   private readonly fetchKey: EncryptionKeySource;
-  private readonly unref: boolean;
   private cached: CachedKey | undefined;
 
   /** @param unref true when the connections must not keep the process alive */
@@ -33,44 +47,55 @@ export class DatanodeDialer {
     unref = false,
   ) {
     this.settings = settings;
-    this.env = { clock, network };
+    const connect = (options: ConnectOptions) => {
+      const socket = network.connect({ ...options, clock });
+      return unref ? socket.once('connect', () => socket.unref()) : socket;
+    };
+    this.context = {
+      clock,
+      network: transferNetworkOver({ connect, atEndOfIteration: network.atEndOfIteration }),
+      pool,
+      connections: new OpenDataConnections<DataConnection>(clock),
+    };
     this.fetchKey = fetchKey;
-    this.unref = unref;
   }
 
   /**
    * Returns a connection for a request with this block token, or the error: DataTransferHandshakeRefused if the datanode has
-   * refused the login. From then on, `events` gets its events. Throws what the source of keys throws.
+   * refused the login. The connection has the socket timeout as its idle limit, and is destroyed when it is lost. Throws
+   * what the source of keys throws.
    * @param signal aborts the connection attempt and the handshake, but has no effect afterwards
    */
-  async dial(
-    node: DatanodeIDProto,
-    token: TokenProto,
-    events: DataSocketEvents,
-    signal?: AbortSignal,
-  ): Promise<DataSocket | Error> {
-    const socket = await this.attempt(node, token, events, signal);
-    if (!(socket instanceof DataTransferHandshakeRefused) || socket.needs !== 'key') return socket;
+  async dial(node: DatanodeIDProto, token: TokenProto, signal?: AbortSignal): Promise<DataConnection | Error> {
+    const connection = await this.attempt(node, token, signal);
+    if (!(connection instanceof DataTransferHandshakeRefused) || connection.needs !== 'key') return connection;
     this.cached = undefined;
-    return this.attempt(node, token, events, signal);
+    return this.attempt(node, token, signal);
   }
 
   private async attempt(
     node: DatanodeIDProto,
     token: TokenProto,
-    events: DataSocketEvents,
-    signal: AbortSignal | undefined,
-  ): Promise<DataSocket | Error> {
+    signal?: AbortSignal,
+  ): Promise<DataConnection | Error> {
     const { useDatanodeHostname, socketTimeoutMs } = this.settings;
     const login = await this.loginFor(token);
     if (login instanceof Error) return login;
     const host = useDatanodeHostname ? node.hostName : node.ipAddr;
-    const dial = async (first: DataSocketEvents) => {
-      const socket = await dialDatanode(host, node.xferPort, socketTimeoutMs, this.env, first, signal);
-      if (this.unref && !(socket instanceof Error)) socket.unref();
-      return socket;
-    };
-    return login === undefined ? dial(events) : dialWithSaslHandshake(dial, login, socketTimeoutMs, events, signal);
+    const connection = await DataConnection.connect(this.context, host, node.xferPort, socketTimeoutMs, signal).catch(
+      // Under Jest, an error of Node.js is no instance of this realm's Error.
+      (cause: Error) => new Error(cause.message, { cause }),
+    );
+    if (connection instanceof Error) return connection;
+    connection.expectResponses();
+    connection.whenLost(() => connection.destroy());
+    try {
+      if (login !== undefined) await connection.abortable(logInAtDataPort(connection, login), signal);
+      return connection;
+    } catch (error) {
+      if (!(error instanceof ConnectionLost)) return error as Error;
+      return new Error(`the SASL handshake failed: ${error.message}. ${HANDSHAKE_ADVICE}`);
+    }
   }
 
   /** Undefined when there is no handshake. */
@@ -88,7 +113,7 @@ export class DatanodeDialer {
 
   /** A key is used for half of its lifetime. */
   private async encryptionKey(): Promise<DataEncryptionKeyProto | undefined> {
-    const nowMs = this.env.clock.nowMs();
+    const nowMs = this.context.clock.nowMs();
     if (this.cached !== undefined && nowMs < this.cached.untilMs) return this.cached.key;
     const fresh = { key: this.fetchKey(), untilMs: nowMs + this.settings.serverDefaultsValidityMs };
     this.cached = fresh;

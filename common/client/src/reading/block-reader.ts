@@ -1,4 +1,5 @@
-import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import { MalformedBytes } from '@rfs/base/bytes';
+import { RingBuffer } from '@rfs/base/collections';
 import type { Span } from '@rfs/base/tracing';
 import {
   BlockOpResponseProto,
@@ -11,15 +12,7 @@ import {
   OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import {
-  HEARTBEAT_SEQNO,
-  Op,
-  TransferReader,
-  traceInfoOf,
-  writeDataTransferOp,
-  writeDelimitedMessage,
-} from '@rfs/protocol/transfer';
-import type { DataSocket, DataSocketEvents } from '../network/index.js';
+import { type DataConnection, HEARTBEAT_SEQNO, Op, type Packet, traceInfoOf } from '@rfs/protocol/transfer';
 import { findCorruptChunk } from './checksums.js';
 import type { DatanodeReadConnections } from './connections.js';
 import { ReplicaReadError } from './errors.js';
@@ -42,18 +35,28 @@ export interface BlockRange {
   readonly span: Span | undefined;
 }
 
+/** Verified bytes of the range, with a reference to their packet. */
+interface Piece {
+  bytes: Uint8Array;
+  readonly packet: Packet;
+}
+
 /**
  * Reads a range of one replica from one datanode and verifies every chunk (BlockReaderRemote). The datanode starts at
  * the beginning of the chunk that contains the start of the range. The bytes before the range are dropped.
+ *
+ * The bytes are returned in the memory into which they were received. Only the next call of `next` or `nextBytes` allows
+ * that memory to be reused. Closing does not, because the caller may have been interrupted while it used the bytes.
  */
-export class BlockReader implements DataSocketEvents {
+export class BlockReader {
   private readonly range: BlockRange;
   private readonly node: DatanodeIDProto;
   private readonly connections: DatanodeReadConnections;
-  private readonly transfer = new TransferReader();
-  private socket!: DataSocket;
-  private readonly pieces: Uint8Array[] = [];
-  private taken = 0;
+  private readonly connection: DataConnection;
+  private readonly unwatch: () => void;
+  private readonly pieces = new RingBuffer<Piece>();
+  /** The packets of the bytes that the latest call has returned. */
+  private readonly lent: Packet[] = [];
   private waitingBytes = 0;
   private paused = false;
   private state: 'requested' | 'streaming' | 'done' | 'failed' = 'requested';
@@ -64,10 +67,19 @@ export class BlockReader implements DataSocketEvents {
   /** The position in the block where the next packet must begin. */
   private position = 0;
 
-  private constructor(range: BlockRange, node: DatanodeIDProto, connections: DatanodeReadConnections) {
+  private constructor(
+    range: BlockRange,
+    node: DatanodeIDProto,
+    connections: DatanodeReadConnections,
+    connection: DataConnection,
+  ) {
     this.range = range;
     this.node = node;
     this.connections = connections;
+    this.connection = connection;
+    this.unwatch = connection.whenLost(({ message }) => this.fail('lost', message));
+    this.request();
+    connection.pull(() => this.receive());
   }
 
   /**
@@ -81,22 +93,17 @@ export class BlockReader implements DataSocketEvents {
     signal?: AbortSignal,
   ): Promise<BlockReader> {
     for (;;) {
-      const reader = new BlockReader(range, node, connections);
-      const { socket, reused } = await connections.take(node, range.block.blockToken, reader, signal);
-      reader.socket = socket;
-      socket.receiveAhead(Math.min(range.readAheadBytes, range.lengthBytes));
-      socket.send([reader.request()]);
+      const { connection, reused } = await connections.take(node, range.block.blockToken, signal);
+      const reader = new BlockReader(range, node, connections, connection);
       if (signal?.aborted) reader.close();
       signal?.addEventListener('abort', () => reader.close());
       await reader.settled(() => reader.state !== 'requested');
+      const { problem } = reader;
+      if (problem === undefined) return reader;
+      reader.close();
       // The datanode may have closed an idle connection at any moment. That does not mean that the replica has a
       // problem.
-      if (reused && reader.problem?.kind === 'lost' && !signal?.aborted) continue;
-      if (reader.problem !== undefined) {
-        reader.close();
-        throw reader.problem;
-      }
-      return reader;
+      if (!reused || problem.kind !== 'lost' || signal?.aborted) throw problem;
     }
   }
 
@@ -107,78 +114,102 @@ export class BlockReader implements DataSocketEvents {
 
   /** True if `next` would neither wait nor throw. */
   get isReady(): boolean {
-    return this.taken < this.pieces.length || this.state === 'done';
+    return this.pieces.length > 0 || this.state === 'done';
   }
 
   /** The next bytes of the range, in order; undefined at the end. Throws ReplicaReadError. */
-  async next(): Promise<Uint8Array | undefined> {
-    if (this.taken === this.pieces.length)
-      await this.settled(() => this.pieces.length > 0 || this.state !== 'streaming');
-    const piece = this.pieces[this.taken];
+  next(): Promise<Uint8Array | undefined> {
+    this.reclaim();
+    return this.take(Number.POSITIVE_INFINITY);
+  }
+
+  /** Exactly the next `lengthBytes` bytes of the range, in pieces. Throws ReplicaReadError. */
+  async nextBytes(lengthBytes: number): Promise<Uint8Array[]> {
+    this.reclaim();
+    const pieces: Uint8Array[] = [];
+    for (let left = lengthBytes; left > 0; ) {
+      const piece = await this.take(left);
+      if (piece === undefined) throw new ReplicaReadError('lost', `the replica ends at byte ${this.position}`);
+      pieces.push(piece);
+      left -= piece.length;
+    }
+    // Read the end marker, so that the connection can be reused.
+    if (this.pieces.length === 0 && this.position >= this.end) await this.take(0);
+    return pieces;
+  }
+
+  /** Stops reading, in any state. The datanode then stops sending. Bytes that were returned last stay valid. */
+  close(): void {
+    // PERF: an error has a stack trace, and a reader that has returned everything needs none.
+    if (this.state !== 'done' || this.pieces.length > 0) this.fail('lost', 'closed by the reader');
+    while (this.pieces.length > 0) this.pieces.shift()!.packet.release();
+    for (const packet of this.lent.splice(0)) packet.detach();
+  }
+
+  /** The position in the block where the range ends. */
+  private get end(): number {
+    return this.range.offset + this.range.lengthBytes;
+  }
+
+  private reclaim(): void {
+    while (this.lent.length > 0) this.lent.pop()!.release();
+  }
+
+  private async take(maxBytes: number): Promise<Uint8Array | undefined> {
+    if (this.pieces.length === 0) await this.settled(() => this.pieces.length > 0 || this.state !== 'streaming');
+    const piece = this.pieces.peek();
     if (piece === undefined) {
       if (this.problem !== undefined) throw this.problem;
       return undefined;
     }
-    this.taken++;
-    if (this.taken === this.pieces.length) {
-      this.pieces.length = 0;
-      this.taken = 0;
+    let { bytes } = piece;
+    if (bytes.length <= maxBytes) this.pieces.shift();
+    else {
+      piece.bytes = bytes.subarray(maxBytes);
+      bytes = bytes.subarray(0, maxBytes);
+      piece.packet.retain();
     }
-    this.waitingBytes -= piece.length;
+    this.lent.push(piece.packet);
+    this.waitingBytes -= bytes.length;
     if (this.paused && this.waitingBytes < this.range.readAheadBytes / 2) {
       this.paused = false;
-      this.socket.expect(this.connections.timeoutMs);
-      this.socket.resume();
+      this.connection.resume();
     }
-    return piece;
+    return bytes;
   }
 
-  /** Stops reading, in any state. The datanode then stops sending. */
-  close(): void {
-    if (this.state === 'done') return;
-    if (this.state !== 'failed') this.fail('lost', 'closed by the reader');
-    this.socket.destroy();
-  }
-
-  bytes(chunk: Buffer, lent: boolean): boolean {
-    try {
-      this.transfer.push(chunk, lent);
-      if (this.state === 'requested') this.readResponse();
-      while (this.state === 'streaming' && this.packet());
-    } catch (error) {
-      if (!(error instanceof MalformedBytes)) throw error;
-      this.fail('lost', `invalid response from a datanode: ${error.message}`);
+  /** Throws MalformedBytes, which ends the connection. */
+  private receive(): void {
+    if (this.state === 'requested') this.readResponse();
+    while (this.state === 'streaming') {
+      const packet = this.connection.inbound.nextPacket();
+      if (packet === null) break;
+      try {
+        this.accept(packet);
+      } finally {
+        packet.release();
+      }
     }
-    if (this.state === 'failed') this.socket.destroy();
     if (this.waitingBytes > this.range.readAheadBytes && this.state === 'streaming' && !this.paused) {
       this.paused = true;
-      // The datanode cannot be expected to send anything while this side does not read.
-      this.socket.expect(0);
+      this.connection.pause();
     }
     this.signal();
-    return !this.paused;
   }
 
-  closed(error: Error | null): void {
-    if (this.state !== 'done') this.fail('lost', error?.message ?? 'the datanode closed the connection');
-    this.signal();
-  }
-
-  private request(): Uint8Array {
+  private request(): void {
     const { block, offset, lengthBytes, clientName, verify, span } = this.range;
-    const writer = new ByteWriter(512);
-    writeDataTransferOp(writer, Op.READ_BLOCK, OpReadBlockProto, {
+    this.connection.sendOp(Op.READ_BLOCK, OpReadBlockProto, {
       header: { baseHeader: { block: block.b, token: block.blockToken, traceInfo: traceInfoOf(span) }, clientName },
       offset,
       len: lengthBytes,
       sendChecksums: verify,
       rfsRefusesNewerStamp: this.range.refusesNewerStamp,
     });
-    return writer.written();
   }
 
   private readResponse(): void {
-    const response = this.transfer.nextMessage(BlockOpResponseProto);
+    const response = this.connection.inbound.nextMessage(BlockOpResponseProto);
     if (response === null) return;
     if (response.status !== Status.SUCCESS) {
       const name = enumName(Status, response.status);
@@ -193,69 +224,52 @@ export class BlockReader implements DataSocketEvents {
     this.state = 'streaming';
   }
 
-  /** Handles one packet. Returns false when it has not arrived completely. */
-  private packet(): boolean {
-    const packet = this.transfer.nextPacket();
-    if (packet === null) return false;
-    if (packet.seqno === HEARTBEAT_SEQNO) return true;
-    if (packet.dataLength === 0) {
+  private accept(packet: Packet): void {
+    const { offset, dataLength, data, checksums } = packet;
+    if (packet.seqno === HEARTBEAT_SEQNO) return;
+    if (dataLength === 0) {
       if (packet.last) this.finish();
-      return true;
+      return;
     }
-    if (packet.offsetInBlock !== this.position) {
-      throw new MalformedBytes(`a packet at offset ${packet.offsetInBlock} instead of ${this.position}`);
-    }
+    if (offset !== this.position) throw new MalformedBytes(`a packet at offset ${offset} instead of ${this.position}`);
     if (this.range.verify && this.checksumType !== ChecksumTypeProto.CHECKSUM_NULL) {
-      const checksums = packet.checksums;
-      const count = Math.ceil(packet.dataLength / this.bytesPerChecksum);
+      const count = Math.ceil(dataLength / this.bytesPerChecksum);
       if (checksums.length !== count * 4)
         throw new MalformedBytes(`${checksums.length} bytes of checksums for ${count} chunks`);
-      const bad = findCorruptChunk(
-        this.checksumType,
-        packet.buffer,
-        packet.dataAt,
-        packet.dataLength,
-        checksums,
-        this.bytesPerChecksum,
-      );
+      const bad = findCorruptChunk(this.checksumType, data, checksums, this.bytesPerChecksum);
       if (bad >= 0) {
-        this.fail(
-          'checksum',
-          `checksum error at byte ${packet.offsetInBlock + bad * this.bytesPerChecksum} of the block`,
-        );
-        return false;
+        this.fail('checksum', `checksum error at byte ${offset + bad * this.bytesPerChecksum} of the block`);
+        return;
       }
     }
-    const from = Math.max(packet.offsetInBlock, this.range.offset);
-    const to = Math.min(packet.offsetInBlock + packet.dataLength, this.range.offset + this.range.lengthBytes);
-    this.position = packet.offsetInBlock + packet.dataLength;
-    if (from < to) {
-      const at = packet.dataAt + from - packet.offsetInBlock;
-      this.pieces.push(packet.buffer.subarray(at, at + to - from));
-      this.waitingBytes += to - from;
-    }
-    // A reader that has all its bytes does not wait for the end marker. The marker is read before the connection is
-    // reused.
-    return true;
+    this.position = offset + dataLength;
+    const from = Math.max(offset, this.range.offset);
+    const to = Math.min(this.position, this.end);
+    if (from >= to) return;
+    packet.retain();
+    this.pieces.push({ bytes: data.subarray(from - offset, to - offset), packet });
+    this.waitingBytes += to - from;
   }
 
   private finish(): void {
-    if (this.position < this.range.offset + this.range.lengthBytes) {
+    if (this.position < this.end) {
       this.fail('lost', `the replica ends at byte ${this.position}`);
       return;
     }
     this.state = 'done';
-    const writer = new ByteWriter(16);
+    this.unwatch();
     const status = this.range.verify ? Status.CHECKSUM_OK : Status.SUCCESS;
-    writeDelimitedMessage(writer, ClientReadStatusProto, { status });
-    this.socket.send([writer.written()]);
-    this.connections.release(this.node, this.socket);
+    this.connection.sendMessage(ClientReadStatusProto, { status });
+    this.connections.release(this.node, this.connection);
   }
 
   private fail(kind: ReplicaReadError['kind'], message: string): void {
     if (this.state === 'failed') return;
+    // After the end marker, the connection belongs to other readers.
+    if (this.state !== 'done') this.connection.destroy();
     this.state = 'failed';
     this.problem = new ReplicaReadError(kind, message);
+    this.signal();
   }
 
   private async settled(condition: () => boolean): Promise<void> {

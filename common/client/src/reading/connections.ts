@@ -2,13 +2,15 @@ import { addToMultimap } from '@rfs/base/collections';
 import type { Clock, Timer } from '@rfs/base/env';
 import type { DatanodeIDProto, TokenProto } from '@rfs/protocol/messages';
 import { DataTransferHandshakeRefused } from '@rfs/protocol/sasl';
-import type { DatanodeDialer, DataSocket, DataSocketEvents } from '../network/index.js';
+import type { DataConnection } from '@rfs/protocol/transfer';
+import type { DatanodeDialer } from '../network/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import { ReplicaReadError } from './errors.js';
 
-interface Idle extends DataSocketEvents {
-  readonly socket: DataSocket;
+interface Idle {
+  readonly connection: DataConnection;
   readonly timer: Timer;
+  readonly unwatch: () => void;
 }
 
 /** Connections to datanodes for reading. An idle connection is kept for a short time for the next read (PeerCache). */
@@ -28,58 +30,49 @@ export class DatanodeReadConnections {
     this.clock = clock;
   }
 
-  /** How long a datanode may send nothing while data is expected from it. */
-  get timeoutMs(): number {
-    return this.settings.socketTimeoutMs;
-  }
-
-  /** Returns a connection to `node` that sends its events to `events`. Throws ReplicaReadError, also if `signal` aborts the dial. */
+  /** Returns a connection to `node`. Throws ReplicaReadError, also if `signal` aborts the dial. */
   async take(
     node: DatanodeIDProto,
     token: TokenProto,
-    events: DataSocketEvents,
     signal?: AbortSignal,
-  ): Promise<{ socket: DataSocket; reused: boolean }> {
+  ): Promise<{ connection: DataConnection; reused: boolean }> {
     const waiting = this.idle.get(addressOf(node))?.at(-1);
     if (waiting !== undefined) {
       this.forget(node, waiting);
-      waiting.socket.handOver(events);
-      waiting.socket.expect(this.timeoutMs);
-      return { socket: waiting.socket, reused: true };
+      waiting.connection.resume();
+      return { connection: waiting.connection, reused: true };
     }
-    const socket = await this.dialer.dial(node, token, events, signal);
-    if (socket instanceof DataTransferHandshakeRefused)
-      throw new ReplicaReadError(socket.needs === 'token' ? 'token' : 'refused', socket.message);
-    if (socket instanceof Error) throw new ReplicaReadError('lost', socket.message);
-    socket.expect(this.timeoutMs);
-    return { socket, reused: false };
+    const connection = await this.dialer.dial(node, token, signal);
+    if (connection instanceof DataTransferHandshakeRefused)
+      throw new ReplicaReadError(connection.needs === 'token' ? 'token' : 'refused', connection.message);
+    if (connection instanceof Error) throw new ReplicaReadError('lost', connection.message);
+    return { connection, reused: false };
   }
 
   /** Takes back a connection that has finished its read. */
-  release(node: DatanodeIDProto, socket: DataSocket): void {
-    socket.expect(0);
-    if (!socket.open || this.idleCount >= this.settings.socketCacheCapacity) {
-      socket.destroy();
+  release(node: DatanodeIDProto, connection: DataConnection): void {
+    if (connection.isLost || this.idleCount >= this.settings.socketCacheCapacity) {
+      connection.destroy();
       return;
     }
     const entry: Idle = {
-      socket,
-      timer: this.clock.setTimer(this.settings.keepaliveMs, () => socket.destroy()),
-      // Unsolicited data from a datanode makes the connection unusable.
-      bytes: () => {
-        socket.destroy();
-        return false;
-      },
-      closed: () => this.forget(node, entry),
+      connection,
+      timer: this.clock.setTimer(this.settings.keepaliveMs, () => connection.destroy()),
+      unwatch: connection.whenLost(() => this.forget(node, entry)),
     };
-    socket.handOver(entry);
-    const address = addressOf(node);
-    addToMultimap(this.idle, address, entry);
+    addToMultimap(this.idle, addressOf(node), entry);
     this.idleCount++;
+    // Unsolicited data from a datanode makes the connection unusable.
+    connection.pull(() => {
+      if (connection.inbound.buffered === 0) return;
+      this.forget(node, entry);
+      connection.destroy();
+    });
+    connection.expectNothing();
   }
 
   close(): void {
-    for (const list of [...this.idle.values()]) for (const { socket } of [...list]) socket.destroy();
+    for (const list of this.idle.values()) for (const { connection } of list) connection.destroy();
   }
 
   private forget(node: DatanodeIDProto, entry: Idle): void {
@@ -88,6 +81,7 @@ export class DatanodeReadConnections {
     const at = list?.indexOf(entry) ?? -1;
     if (list === undefined || at < 0) return;
     entry.timer.cancel();
+    entry.unwatch();
     list.splice(at, 1);
     if (list.length === 0) this.idle.delete(address);
     this.idleCount--;

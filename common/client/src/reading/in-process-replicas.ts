@@ -1,5 +1,5 @@
 import type { DatanodeIDProto, LocatedBlockProto } from '@rfs/protocol/messages';
-import type { DatanodeWriteConnection, DataSocketEvents } from '../network/index.js';
+import type { DataConnection } from '@rfs/protocol/transfer';
 
 /** Replicas in this same process. With them, a datanode that reads or writes files needs no connection to itself. */
 export interface InProcessReplicas {
@@ -14,7 +14,7 @@ export interface InProcessReplicas {
    * A connection to this process's own data port that does not use the network; undefined when `node` is another
    * datanode.
    */
-  dial(node: DatanodeIDProto, events: DataSocketEvents): DatanodeWriteConnection | undefined;
+  dial(node: DatanodeIDProto): DataConnection | undefined;
   /** Called with the number of bytes that had to come from a datanode's port instead. */
   countRemote(bytes: number): void;
 }

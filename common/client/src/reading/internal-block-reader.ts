@@ -17,8 +17,6 @@ interface Transfer {
   readonly reader: Promise<BlockReader>;
   readonly end: number;
   position: number;
-  /** What is left of the latest piece. */
-  rest: Uint8Array | undefined;
 }
 
 /** Reads ranges of one internal block of a block group. Ranges that follow each other come from one request. */
@@ -47,7 +45,7 @@ export class InternalBlockReader {
     return this.replicas[0]?.locs[0];
   }
 
-  /** The verified bytes from `from` to `to`. Undefined when all replicas have failed, or after `stop`. */
+  /** The verified bytes from `from` to `to`, valid until the next read. Undefined when all replicas have failed, or after `stop`. */
   async read(from: number, to: number): Promise<StripeCell | undefined> {
     for (let replica = this.replicas[0]; replica !== undefined; replica = this.replicas[0]) {
       const transfer = this.transferFor(replica, from, to);
@@ -84,24 +82,15 @@ export class InternalBlockReader {
     const range = { block, offset: from, lengthBytes: end - from, clientName, verify, readAheadBytes, span };
     const abort = new AbortController();
     const reader = BlockReader.open(range, block.locs[0]!.id, connections, abort.signal);
-    this.transfer = { abort, reader, end, position: from, rest: undefined };
+    this.transfer = { abort, reader, end, position: from };
     return this.transfer;
   }
 
   private async take(transfer: Transfer, to: number): Promise<StripeCell> {
     const reader = await transfer.reader;
     this.checksum = reader.checksum;
-    const pieces: Uint8Array[] = [];
-    while (transfer.position < to) {
-      const piece = transfer.rest ?? (await reader.next());
-      if (piece === undefined) throw new ReplicaReadError('lost', `the replica ends at byte ${transfer.position}`);
-      const bytes = Math.min(piece.length, to - transfer.position);
-      pieces.push(bytes === piece.length ? piece : piece.subarray(0, bytes));
-      transfer.rest = bytes === piece.length ? undefined : piece.subarray(bytes);
-      transfer.position += bytes;
-    }
-    // Read the end marker, so that the connection can be reused.
-    if (to === transfer.end) await reader.next();
+    const pieces = await reader.nextBytes(to - transfer.position);
+    transfer.position = to;
     return pieces;
   }
 }

@@ -1,6 +1,6 @@
 import type { Clock } from '@rfs/base/env';
 
-/** This much is received without a slab (DataSocket.receiveAhead), in two packets. */
+/** This much arrives in two packets, which fit into one small receive segment. */
 const MIN_RANGE_BYTES = 128 * 1024;
 const MAX_RANGE_BYTES = 8 * 1024 * 1024;
 /** Sockets buffer this much at once even if the reader has stopped. So it does not show that a reader is fast. */

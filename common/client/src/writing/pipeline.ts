@@ -1,4 +1,3 @@
-import { ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import type { Span } from '@rfs/base/tracing';
 import {
   BlockOpResponseProto,
@@ -16,14 +15,14 @@ import {
 } from '@rfs/protocol/messages';
 import {
   ackFlagsOf,
+  ConnectionLost,
+  type DataConnection,
   HEARTBEAT_SEQNO,
   Op,
   statusOfAckFlag,
-  TransferReader,
   traceInfoOf,
-  writeDataTransferOp,
 } from '@rfs/protocol/transfer';
-import type { DatanodeDialer, DatanodeWriteConnection, DataSocketEvents } from '../network/index.js';
+import type { DatanodeDialer } from '../network/index.js';
 import type { InProcessReplicas } from '../reading/index.js';
 import type { ClientSettings } from '../settings/index.js';
 import type { OutgoingPacket } from './outgoing-packet.js';
@@ -71,19 +70,19 @@ export interface PipelineEvents {
 }
 
 /** A connection to the first datanode of a pipeline. It sends packets and receives their acknowledgements. */
-export class Pipeline implements DataSocketEvents {
+export class Pipeline {
   private readonly setup: PipelineSetup;
   private readonly events: PipelineEvents;
-  private readonly transfer = new TransferReader();
-  private socket!: DatanodeWriteConnection;
-  private onResponse: ((response: BlockOpResponseProto | string) => void) | undefined;
-  /** True after all datanodes have accepted. From then on, problems are reported as events. */
-  private established = false;
+  private readonly connection: DataConnection;
+  /** The number of packets that the system has not accepted yet. */
+  private unsent = 0;
+  private onDrained: (() => void) | undefined;
   private hasEnded = false;
 
-  private constructor(setup: PipelineSetup, events: PipelineEvents) {
+  private constructor(setup: PipelineSetup, events: PipelineEvents, connection: DataConnection) {
     this.setup = setup;
     this.events = events;
+    this.connection = connection;
   }
 
   /** Sets up the pipeline. Returns it, or the problem that prevented it. */
@@ -94,78 +93,64 @@ export class Pipeline implements DataSocketEvents {
     dialer: DatanodeDialer,
     local: InProcessReplicas | undefined,
   ): Promise<Pipeline | PipelineFailure> {
-    const pipeline = new Pipeline(setup, events);
     const { nodes } = setup.targets;
     const first = nodes[0]!.id;
-    const socket = local?.dial(first, pipeline) ?? (await dialer.dial(first, setup.token, pipeline));
-    if (socket instanceof Error) {
-      setup.span?.end(socket.message);
-      return { badIndex: 0, restarting: false, message: socket.message };
+    const connection = local?.dial(first) ?? (await dialer.dial(first, setup.token));
+    if (connection instanceof Error) {
+      setup.span?.end(connection.message);
+      return failureOfFirst(connection);
     }
-    pipeline.socket = socket;
-    socket.expect(settings.socketTimeoutMs + READ_TIMEOUT_EXTENSION_MS * nodes.length);
-    const response = await new Promise<BlockOpResponseProto | string>((resolve) => {
-      pipeline.onResponse = resolve;
-      socket.send([pipeline.request()]);
-    });
-    const problem = pipeline.classify(response);
-    if (problem === undefined) return pipeline;
-    setup.span?.end(problem.message);
-    pipeline.close();
-    return problem;
+    const pipeline = new Pipeline(setup, events, connection);
+    connection.idleLimitMs = settings.socketTimeoutMs + READ_TIMEOUT_EXTENSION_MS * nodes.length;
+    connection.expectResponses();
+    pipeline.request();
+    const problem = await connection
+      .nextMessage(BlockOpResponseProto)
+      .then((response) => pipeline.classify(response), failureOfFirst);
+    if (problem !== undefined) {
+      setup.span?.end(problem.message);
+      pipeline.close();
+      return problem;
+    }
+    connection.pull(() => pipeline.receiveAcks());
+    connection.whenLost((error) => pipeline.break(failureOfFirst(error)));
+    return pipeline;
   }
 
   /** Returns false when the system's buffers are full. Then wait for `drained` before sending more. */
   send(packet: OutgoingPacket): boolean {
-    return this.socket.send([packet.bytes()]);
+    this.unsent++;
+    return this.connection.send(packet.bytes(), this.sent);
   }
 
   sendBytes(bytes: Uint8Array): void {
-    this.socket.send([bytes]);
+    this.connection.send(bytes);
   }
 
-  drained(): Promise<void> {
-    return this.socket.drained();
+  /** Resolves when the system has accepted all packets, or the connection has ended. One caller may wait at a time. */
+  async drained(): Promise<void> {
+    if (this.unsent === 0) return;
+    await new Promise<void>((resolve) => {
+      this.onDrained = resolve;
+    });
   }
 
   close(): void {
     this.hasEnded = true;
     this.setup.span?.end();
-    this.socket.destroy();
+    this.connection.destroy();
   }
 
-  bytes(chunk: Buffer, lent: boolean): boolean {
-    try {
-      this.transfer.push(chunk, lent);
-      if (this.onResponse !== undefined) {
-        const response = this.transfer.nextMessage(BlockOpResponseProto);
-        if (response === null) return true;
-        this.established = response.status === Status.SUCCESS;
-        this.respond(response);
-      }
-      for (let ack = this.transfer.nextMessage(PipelineAckProto); ack !== null && !this.hasEnded; ) {
-        this.handleAck(ack);
-        ack = this.transfer.nextMessage(PipelineAckProto);
-      }
-    } catch (error) {
-      if (!(error instanceof MalformedBytes)) throw error;
-      const message = `invalid response from a datanode: ${error.message}`;
-      this.respond(message);
-      this.break({ badIndex: 0, restarting: false, message });
+  private readonly sent = (): void => {
+    if (--this.unsent === 0) this.onDrained?.();
+  };
+
+  private receiveAcks(): void {
+    while (!this.hasEnded) {
+      const ack = this.connection.inbound.nextMessage(PipelineAckProto);
+      if (ack === null) return;
+      this.handleAck(ack);
     }
-    return true;
-  }
-
-  closed(error: Error | null): void {
-    const message = error?.message ?? 'the datanode closed the connection';
-    this.respond(message);
-    this.break({ badIndex: 0, restarting: false, message });
-  }
-
-  private respond(response: BlockOpResponseProto | string): void {
-    const { onResponse } = this;
-    this.onResponse = undefined;
-    onResponse?.(response);
   }
 
   private handleAck(ack: PipelineAckProto): void {
@@ -185,12 +170,11 @@ export class Pipeline implements DataSocketEvents {
     if (this.hasEnded) return;
     this.hasEnded = true;
     this.setup.span?.end(problem.message);
-    this.socket.destroy();
-    if (this.established) this.events.broken(problem);
+    this.connection.destroy();
+    this.events.broken(problem);
   }
 
-  private classify(response: BlockOpResponseProto | string): PipelineFailure | undefined {
-    if (typeof response === 'string') return { badIndex: 0, restarting: false, message: response };
+  private classify(response: BlockOpResponseProto): PipelineFailure | undefined {
     if (response.status === Status.SUCCESS) return undefined;
     const { nodes } = this.setup.targets;
     const link = response.firstBadLink ?? '';
@@ -199,11 +183,10 @@ export class Pipeline implements DataSocketEvents {
     return { badIndex: Math.max(0, index), restarting: response.status === Status.OOB_RESTART, message };
   }
 
-  private request(): Uint8Array {
+  private request(): void {
     const { targets, block, token, clientName, stage, blockSizeBytes, span } = this.setup;
     const { nodes, storageTypes, storageIds } = targets;
-    const writer = new ByteWriter(2048);
-    writeDataTransferOp(writer, Op.WRITE_BLOCK, OpWriteBlockProto, {
+    this.connection.sendOp(Op.WRITE_BLOCK, OpWriteBlockProto, {
       header: {
         baseHeader: { block: { ...block, numBytes: blockSizeBytes }, token, traceInfo: traceInfoOf(span) },
         clientName,
@@ -228,8 +211,11 @@ export class Pipeline implements DataSocketEvents {
       storageId: storageIds[0],
       targetStorageIds: storageIds.slice(1),
     });
-    return writer.written();
   }
+}
+
+function failureOfFirst({ message }: Error): PipelineFailure {
+  return { badIndex: 0, restarting: false, message };
 }
 
 /** Why a new datanode of a pipeline did not get its copy. */
@@ -252,48 +238,26 @@ export async function transferReplica(
   settings: ClientSettings,
   dialer: DatanodeDialer,
 ): Promise<PipelineRecoveryCopyFailure | undefined> {
-  const writer = new ByteWriter(1024);
-  writeDataTransferOp(writer, Op.TRANSFER_BLOCK, OpTransferBlockProto, {
+  const connection = await dialer.dial(from.id, token);
+  if (connection instanceof Error) return { message: connection.message, senderIsUnresponsive: true };
+  // Allows enough time for at least half a megabyte per second. DataStreamer.computeTransferReadTimeout does the same,
+  // with 200 packets per step.
+  const steps = 2 + Math.floor((block.numBytes ?? 0) / settings.writePacketBytes / 200);
+  connection.idleLimitMs = settings.socketTimeoutMs + READ_TIMEOUT_EXTENSION_MS * steps;
+  connection.sendOp(Op.TRANSFER_BLOCK, OpTransferBlockProto, {
     header: { baseHeader: { block, token }, clientName },
     targets: [...target.nodes],
     targetStorageTypes: [...target.storageTypes],
     targetStorageIds: [...target.storageIds],
   });
-  const transfer = new TransferReader();
-  let done: (outcome: PipelineRecoveryCopyFailure | undefined) => void = () => {};
-  const outcome = new Promise<PipelineRecoveryCopyFailure | undefined>((resolve) => {
-    done = resolve;
-  });
-  const failWith = (message: string): void => done({ message, senderIsUnresponsive: false });
-  const unresponsive = (error: Error): PipelineRecoveryCopyFailure => ({
-    message: error.message,
-    senderIsUnresponsive: true,
-  });
-  const socket = await dialer.dial(from.id, token, {
-    bytes: (chunk, lent) => {
-      try {
-        transfer.push(chunk, lent);
-        const response = transfer.nextMessage(BlockOpResponseProto);
-        if (response?.status === Status.SUCCESS) done(undefined);
-        else if (response !== null) failWith(enumName(Status, response.status));
-      } catch (error) {
-        if (!(error instanceof MalformedBytes)) throw error;
-        failWith(error.message);
-      }
-      return true;
-    },
-    // HDFS's datanodes close the connection when they have no replica to copy.
-    closed: (error) => (error === null ? failWith('the datanode closed the connection') : done(unresponsive(error))),
-  });
-  if (socket instanceof Error) return unresponsive(socket);
-  // Allows enough time for at least half a megabyte per second. DataStreamer.computeTransferReadTimeout does the same,
-  // with 200 packets per step.
-  const steps = 2 + Math.floor((block.numBytes ?? 0) / settings.writePacketBytes / 200);
-  socket.expect(settings.socketTimeoutMs + READ_TIMEOUT_EXTENSION_MS * steps);
-  socket.send([writer.written()]);
   try {
-    return await outcome;
+    const { status } = await connection.nextMessage(BlockOpResponseProto);
+    return status === Status.SUCCESS ? undefined : { message: enumName(Status, status), senderIsUnresponsive: false };
+  } catch (error) {
+    if (!(error instanceof ConnectionLost)) throw error;
+    // HDFS's datanodes close the connection when they have no replica to copy.
+    return { message: error.message, senderIsUnresponsive: !error.hungUp };
   } finally {
-    socket.destroy();
+    connection.destroy();
   }
 }

@@ -1,19 +1,14 @@
 export { ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from './ack.js';
-export {
-  DATANODE_CONNECT_TIMEOUT_MS,
-  MAX_REPAIR_TASKS,
-  Op,
-  TRANSFER_VERSION,
-  writeDataTransferOp,
-  writeDelimitedMessage,
-} from './ops.js';
-export {
-  encodePacketBuffers,
-  HEARTBEAT_SEQNO,
-  MAX_PACKET_BYTES,
-  MAX_PACKET_HEAD_BYTES,
-  Packet,
-  writePacketHead,
-} from './packet.js';
-export { TransferReader } from './reader.js';
+export { DataConnection, type DataConnectionContext, formatPeerAddress } from './connection.js';
+export { ConnectionLost, isConnectionError } from './connection-lost.js';
+export { OpenDataConnections } from './connections.js';
+export { handshakeChannelOf, logInAtDataPort } from './handshake.js';
+export { connectInProcess } from './loopback-connection.js';
+export { NodeTransferSocket, tcpTransferNetwork, transferNetworkOver } from './node-sockets.js';
+export { MAX_REPAIR_TASKS, Op, TRANSFER_VERSION, writeDataTransferOp, writeDelimitedMessage } from './ops.js';
+export type { Packet } from './packet.js';
+export { encodePacketBuffers, HEARTBEAT_SEQNO, MAX_PACKET_HEAD_BYTES, writePacketHead } from './packet-head.js';
+export { ReceiveBuffer } from './receive-buffer.js';
+export { ReceiveSegmentPool } from './receive-segments.js';
+export type { RestartableTimer, SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
 export { parentSpanOfRequest, traceInfoOf } from './trace-info.js';

@@ -19,8 +19,9 @@ import {
   makeAck,
   Op,
   type Packet,
+  ReceiveBuffer,
+  ReceiveSegmentPool,
   statusOfAckFlag,
-  TransferReader,
   writeDataTransferOp,
   writeDelimitedMessage,
   writePacketHead,
@@ -65,7 +66,7 @@ function pieces({ seqno, offset, checksums, data, last, sync }: Sent): Uint8Arra
 
 function assertPacket(packet: Packet, expected: Sent): void {
   assert.equal(packet.seqno, expected.seqno);
-  assert.equal(packet.offsetInBlock, expected.offset);
+  assert.equal(packet.offset, expected.offset);
   assert.equal(packet.dataLength, expected.data.length);
   assert.deepEqual(new Uint8Array(packet.data), expected.data);
   assert.deepEqual(new Uint8Array(packet.checksums), expected.checksums);
@@ -99,20 +100,17 @@ test('ops, messages and packets are read as they were written, however the strea
       writeDelimitedMessage(writer, PipelineAckProto, makeAck(7, [Status.SUCCESS, Status.ERROR]));
       const stream = writer.copy();
       const random = seededRandom(seed);
-      const reader = new TransferReader();
+      const reader = new ReceiveBuffer(new ReceiveSegmentPool());
       let at = 0;
-      let lent: Buffer | undefined;
       const next = <T>(request: () => T | null): T => {
         for (;;) {
           const got = request();
           if (got !== null) return got;
           assert.ok(at < stream.length, 'the stream ends too early');
-          const end = Math.min(stream.length, at + 1 + random.below(random.below(2) === 0 ? 10 : 4000));
-          lent?.fill(0xee);
-          const chunk = Buffer.from(stream.subarray(at, end));
-          lent = random.below(2) === 0 ? chunk : undefined;
-          reader.push(chunk, lent !== undefined);
-          at = end;
+          const room = reader.room().subarray(0, 1 + random.below(random.below(2) === 0 ? 10 : 4000));
+          const count = stream.copy(room, 0, at);
+          reader.filled(count);
+          at += count;
         }
       };
       assert.equal(
@@ -123,6 +121,7 @@ test('ops, messages and packets are read as they were written, however the strea
       for (const packet of packets) {
         const got = next(() => reader.nextPacket());
         assertPacket(got, packet);
+        got.release();
       }
       const ack = next(() => reader.nextMessage(PipelineAckProto));
       assert.deepEqual(ack.reply, [Status.SUCCESS, Status.ERROR]);
@@ -136,9 +135,9 @@ test('data that was not asked for yet waits for the next call', () => {
   const writer = new ByteWriter();
   writeDelimitedMessage(writer, BlockOpResponseProto, { status: Status.SUCCESS });
   const one = writer.copy();
-  const reader = new TransferReader();
-  reader.push(one);
-  reader.push(one);
+  const reader = new ReceiveBuffer(new ReceiveSegmentPool());
+  reader.append(one);
+  reader.append(one);
   assert.equal(reader.buffered, 2 * one.length);
   assert.equal(reader.nextMessage(BlockOpResponseProto)?.status, Status.SUCCESS);
   assert.equal(reader.nextMessage(BlockOpResponseProto)?.status, Status.SUCCESS);
@@ -146,7 +145,7 @@ test('data that was not asked for yet waits for the next call', () => {
 });
 
 test('packets keep their bytes while others arrive', () => {
-  const reader = new TransferReader();
+  const reader = new ReceiveBuffer(new ReceiveSegmentPool());
   const held: [Packet, Sent][] = [];
   for (let seqno = 0; seqno < 20; seqno++) {
     const packet = {
@@ -158,9 +157,9 @@ test('packets keep their bytes while others arrive', () => {
       sync: false,
     };
     const bytes = joined(pieces(packet));
-    reader.push(bytes.subarray(0, 20));
+    reader.append(bytes.subarray(0, 20));
     assert.equal(reader.nextPacket(), null);
-    reader.push(bytes.subarray(20));
+    reader.append(bytes.subarray(20));
     held.push([
       reader.nextPacket() as Packet,
       { ...packet, checksums: new Uint8Array(packet.checksums), data: new Uint8Array(packet.data) },
@@ -170,9 +169,9 @@ test('packets keep their bytes while others arrive', () => {
 });
 
 test('bytes that break the rules are malformed', () => {
-  const read = (bytes: number[], request: (reader: TransferReader) => unknown): void => {
-    const reader = new TransferReader();
-    reader.push(Buffer.from(bytes));
+  const read = (bytes: number[], request: (reader: ReceiveBuffer) => unknown): void => {
+    const reader = new ReceiveBuffer(new ReceiveSegmentPool());
+    reader.append(Buffer.from(bytes));
     assert.throws(() => request(reader), MalformedBytes);
   };
   read([0, 27, 80], (reader) => reader.nextOp());
@@ -195,8 +194,8 @@ test('a damaged stream is either read or malformed, and causes no other error', 
       ...encodePacketBuffers(2, 1024, random.bytes(0), random.bytes(0), true),
     ]);
     bytes[random.below(40)] = random.below(256);
-    const reader = new TransferReader();
-    reader.push(bytes);
+    const reader = new ReceiveBuffer(new ReceiveSegmentPool());
+    reader.append(bytes);
     try {
       while (reader.nextPacket() !== null);
     } catch (error) {

@@ -1,5 +1,5 @@
+import type { TransferNetwork } from '@rfs/protocol/transfer';
 import { DiskSet, replicaFileCacheCapacity } from '../../store/index.js';
-import type { TransferNetwork } from '../../transfer/index.js';
 import { DataWorker } from '../../workers/index.js';
 import type { DatanodeEnv } from '../env.js';
 import { createWorkerHistograms, diskLatencyObserver } from '../metrics/latencies.js';

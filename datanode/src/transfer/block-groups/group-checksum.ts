@@ -20,10 +20,10 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { type ChecksumFormat, checksumBytesPerChunk, checksumsOf } from '../../store/index.js';
 import { combineChunkChecksums } from '../sending/block-checksum.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
 import { type DecodedBlockRange, decodeMissingInternalBlocks } from './decode-internal-blocks.js';
 import { type RemoteBlockReaders, toLocatedBlockGroup } from './remote-internal-blocks.js';
 

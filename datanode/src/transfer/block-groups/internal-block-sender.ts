@@ -5,12 +5,12 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
   type StorageTypeProto,
 } from '@rfs/protocol/messages';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { encodePacketBuffers, Op } from '@rfs/protocol/transfer';
 import { type Block, type ChecksumFormat, checksumsOf } from '../../store/index.js';
 import { connectToPeer } from '../handshake.js';
 import { blockToProto, checksumFormatToProto } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
 
 const PACKET_BYTES = 256 * 1024;
 const NOTHING = new Uint8Array(0);

@@ -73,9 +73,7 @@ export class RemoteBlockReaders {
     const block = { ...toLocatedBlockGroup(b, [], new Uint8Array(0), []), blockToken };
     const range = { block, offset, lengthBytes, clientName: '', verify: true, span: undefined };
     const reader = await BlockReader.open({ ...range, readAheadBytes: lengthBytes }, holder, this.connections, signal);
-    const packets: Uint8Array[] = [];
-    for (let data = await reader.next(); data !== undefined; data = await reader.next()) packets.push(data);
-    return packets;
+    return reader.nextBytes(lengthBytes).finally(() => reader.close());
   }
 
   /** The checksum of the first bytes of an internal block, or the reason why its datanode gives none. */

@@ -2,10 +2,9 @@ import assert from 'node:assert/strict';
 import { basename } from 'node:path';
 import { test } from 'node:test';
 import { OpWriteBlockProto_BlockConstructionStage as Stage, Status } from '@rfs/protocol/messages';
-import { HEARTBEAT_SEQNO } from '@rfs/protocol/transfer';
+import { ConnectionLost, HEARTBEAT_SEQNO } from '@rfs/protocol/transfer';
 import { TestBlockWriter, testBlock, testClientContext, testData } from '../client.fixture.js';
 import { TransferTestDatanode } from '../node.fixture.js';
-import { ConnectionLost } from '../wire/connection-lost.js';
 
 const client = testClientContext();
 

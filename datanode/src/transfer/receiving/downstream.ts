@@ -6,12 +6,10 @@ import {
   OpWriteBlockProto,
   PipelineAckProto,
 } from '@rfs/protocol/messages';
+import type { ConnectionLost, DataConnection, Packet } from '@rfs/protocol/transfer';
 import { HEARTBEAT_SEQNO, Op } from '@rfs/protocol/transfer';
 import { connectToPeer } from '../handshake.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
-import type { ConnectionLost } from '../wire/connection-lost.js';
-import type { Packet } from '../wire/packet.js';
 import type { DownstreamPacketLatency } from './peer-latencies.js';
 
 /** The additional timeout for each downstream datanode (HdfsConstants.READ_TIMEOUT_EXTENSION). */

@@ -1,5 +1,5 @@
-import { tcpTransferNetwork } from '../wire/node-sockets.js';
-import type { SocketHandler, TransferNetwork, TransferSocket } from '../wire/sockets.js';
+import type { SocketHandler, TransferNetwork, TransferSocket } from '@rfs/protocol/transfer';
+import { tcpTransferNetwork } from '@rfs/protocol/transfer';
 
 /**
  * The network of a datanode that can hang like a stopped process. The system still accepts connections and some bytes

@@ -6,7 +6,8 @@ import { type TestContext, test } from 'node:test';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import { BlockOpResponseProto, PipelineAckProto, Status } from '@rfs/protocol/messages';
-import { makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import type { DataConnection } from '@rfs/protocol/transfer';
+import { ConnectionLost, makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
 import {
   readTestBlock,
   TestBlockWriter,
@@ -16,8 +17,6 @@ import {
   testData,
 } from '../client.fixture.js';
 import { TransferTestDatanode } from '../node.fixture.js';
-import type { DataConnection } from '../wire/connection.js';
-import { ConnectionLost } from '../wire/connection-lost.js';
 
 const MB = 1024 * 1024;
 const PACKET_BYTES = 64 * 1024;

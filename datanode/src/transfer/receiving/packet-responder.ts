@@ -1,8 +1,8 @@
 import { assert } from '@rfs/base/assert';
 import { RingBuffer } from '@rfs/base/collections';
 import { type PipelineAckProto, Status } from '@rfs/protocol/messages';
+import type { Packet } from '@rfs/protocol/transfer';
 import { ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
-import type { Packet } from '../wire/packet.js';
 
 /** Hadoop's client sends 80 packets ahead of their acks. A sender that never waits must not fill the memory. */
 const MAX_UNACKNOWLEDGED = 20_000;

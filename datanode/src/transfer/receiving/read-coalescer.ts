@@ -1,6 +1,5 @@
+import type { DataConnection, RestartableTimer, TransferNetwork } from '@rfs/protocol/transfer';
 import type { ReplicaWriter } from '../../store/index.js';
-import type { DataConnection } from '../wire/connection.js';
-import type { RestartableTimer, TransferNetwork } from '../wire/sockets.js';
 
 /** A sender is considered to be streaming once it has sent this much in packets of equal length. */
 const STREAM_BYTES = 1024 * 1024;

@@ -8,14 +8,18 @@ import {
   OpWriteBlockProto,
   OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
-import { encodePacketBuffers, Op, writeDataTransferOp } from '@rfs/protocol/transfer';
+import type { SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
+import {
+  encodePacketBuffers,
+  Op,
+  ReceiveSegmentPool,
+  tcpTransferNetwork,
+  writeDataTransferOp,
+} from '@rfs/protocol/transfer';
 import { checksumsOf } from '../../store/index.js';
 import { replicaDataPathOnNode, TEST_CLIENT_CHECKSUM_FORMAT, testBlock, testData } from '../client.fixture.js';
 import { TransferTestDatanode } from '../node.fixture.js';
 import { blockToProto } from '../proto-conversions.js';
-import { tcpTransferNetwork } from '../wire/node-sockets.js';
-import { ReceiveSegmentPool } from '../wire/receive-segments.js';
-import type { SocketHandler, TransferSocket } from '../wire/sockets.js';
 
 const PACKET_BYTES = 64 * 1024;
 const MB = 1024 * 1024;

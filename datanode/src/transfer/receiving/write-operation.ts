@@ -6,6 +6,7 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { type Block, formatBlock } from '../../store/index.js';
 import { requireCurrentWriter } from '../current-writer.js';
 import { fairShareClientIdOf } from '../fair-share.js';
@@ -18,7 +19,6 @@ import {
   transferAddress,
 } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
 import { BlockReceiver } from './block-receiver.js';
 import { DownstreamDatanode } from './downstream.js';
 import { slowPeerReportName } from './peer-latencies.js';

@@ -5,6 +5,7 @@ import {
   type RfsMerkleNodesProto,
   Status,
 } from '@rfs/protocol/messages';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { Op } from '@rfs/protocol/transfer';
 import {
   checksumBytesForData,
@@ -16,7 +17,6 @@ import {
 import { connectToPeer } from '../handshake.js';
 import { blockFromProto, checksumFormatToProto } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
 import { MAX_MERKLE_LEVEL, merkleTree } from './merkle-tree.js';
 
 /**

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { crc32c } from '@rfs/base/checksum';
 import { md5OfStream } from '@rfs/client/checksums';
 import { BlockChecksumTypeProto, BlockOpResponseProto, OpBlockChecksumProto } from '@rfs/protocol/messages';
-import { Op } from '@rfs/protocol/transfer';
+import { DataConnection, Op } from '@rfs/protocol/transfer';
 import { checksumsOf } from '../../store/index.js';
 import {
   TEST_CLIENT_CHECKSUM_FORMAT,
@@ -14,7 +14,6 @@ import {
 } from '../client.fixture.js';
 import { TransferTestDatanode } from '../node.fixture.js';
 import { blockToProto } from '../proto-conversions.js';
-import { DataConnection } from '../wire/connection.js';
 
 const client = testClientContext();
 /** With chunks of 4 bytes, the checksums are read in pieces for 1 MiB of data. */

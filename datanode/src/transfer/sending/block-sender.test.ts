@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
+import { DataConnection } from '@rfs/protocol/transfer';
 import { DiskFile } from '../../store/disk/disk-file.js';
 import { initReplicaRecovery, updateReplicaUnderRecovery } from '../../store/index.js';
 import {
@@ -13,7 +14,6 @@ import {
   writeTestBlock,
 } from '../client.fixture.js';
 import { TransferTestDatanode } from '../node.fixture.js';
-import { DataConnection } from '../wire/connection.js';
 
 const client = testClientContext();
 const data = testData(12_000_001);

@@ -1,9 +1,9 @@
 import { minOf } from '@rfs/base/collections';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { type ChecksumFormat, ChecksumType, type ReadableReplica } from '../../store/index.js';
 import type { ClientTrafficShare } from '../fair-share.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
 import { PacketBuffer } from './packet-buffer.js';
 import { Readahead } from './readahead.js';
 

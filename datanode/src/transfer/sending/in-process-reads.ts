@@ -1,6 +1,6 @@
-import type { DatanodeWriteConnection, DataSocketEvents } from '@rfs/client/network';
 import type { DatanodeIDProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { type Block, formatBlock, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../proto-conversions.js';
 import { requiredAccessForRead } from '../requested-access.js';
@@ -57,7 +57,7 @@ class PieceMemory {
 /** Reads replicas inside this process, without the data port. WebHDFS uses this, as a client within the datanode. */
 export class InProcessReads {
   private readonly service: () => DataTransferDeps | null;
-  private readonly dialSelf: (events: DataSocketEvents) => DatanodeWriteConnection;
+  private readonly dialSelf: () => DataConnection;
   private readonly memory: PieceMemory;
 
   /**
@@ -65,11 +65,7 @@ export class InProcessReads {
    * @param dialSelf connects to the datanode's own data port
    * @param workers the number of the datanode's workers
    */
-  constructor(
-    service: () => DataTransferDeps | null,
-    dialSelf: (events: DataSocketEvents) => DatanodeWriteConnection,
-    workers = 1,
-  ) {
+  constructor(service: () => DataTransferDeps | null, dialSelf: () => DataConnection, workers = 1) {
     this.memory = new PieceMemory(workers);
     this.service = service;
     this.dialSelf = dialSelf;
@@ -98,8 +94,8 @@ export class InProcessReads {
   }
 
   /** @inheritdoc InProcessReplicas */
-  dial({ datanodeUuid }: DatanodeIDProto, events: DataSocketEvents): DatanodeWriteConnection | undefined {
-    return this.service()?.datanodeUuid === datanodeUuid ? this.dialSelf(events) : undefined;
+  dial({ datanodeUuid }: DatanodeIDProto): DataConnection | undefined {
+    return this.service()?.datanodeUuid === datanodeUuid ? this.dialSelf() : undefined;
   }
 
   countRemote(bytes: number): void {

@@ -1,9 +1,9 @@
 /** The notifications about replicas that readers send to the main thread. */
 import { FailureError } from '@rfs/base/failure';
+import { isConnectionError } from '@rfs/protocol/transfer';
 import type { Block, ReadableReplica } from '../../store/index.js';
 import { CorruptReplica, isMediaError } from '../../store/index.js';
 import type { DataTransferDeps } from '../service.js';
-import { isConnectionError } from '../wire/connection-lost.js';
 
 /** Reports a failed read to the main thread, unless the connection was the cause. */
 export async function reportReadFailure(

@@ -8,11 +8,11 @@ import {
   type OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
+import { type DataConnection, formatPeerAddress } from '@rfs/protocol/transfer';
 import { BACKGROUND_IO_CLIENT, type Block, formatBlock, type ReadableReplica } from '../../store/index.js';
 import { fairShareClientIdOf } from '../fair-share.js';
 import { blockFromProto, checksumFormatToProto } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
-import { type DataConnection, formatPeerAddress } from '../wire/connection.js';
 import { computeBlockChecksum } from './block-checksum.js';
 import { BlockSender, checksumFormatToSend, chunkAlignedRange, type SendRange } from './block-sender.js';
 import { isReplicaDamageError, reportReadFailure } from './read-notifications.js';

@@ -1,5 +1,6 @@
 import { type Clock, pause } from '@rfs/base/env';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
+import { ConnectionLost } from '@rfs/protocol/transfer';
 import {
   BACKGROUND_IO_CLIENT,
   metaFileLength,
@@ -7,7 +8,6 @@ import {
   SEEK_EQUIVALENT_BYTES,
 } from '../../store/index.js';
 import type { DataTransferDeps } from '../service.js';
-import { ConnectionLost } from '../wire/connection-lost.js';
 
 const [KIB, MIB] = [1024, 1024 * 1024];
 /** A range up to this length is read directly, because one read covers it. */

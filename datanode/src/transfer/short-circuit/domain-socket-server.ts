@@ -7,16 +7,14 @@ import {
   ShortCircuitShmRequestProto,
   Status,
 } from '@rfs/protocol/messages';
-import { Op } from '@rfs/protocol/transfer';
+import type { SocketHandler } from '@rfs/protocol/transfer';
+import { DataConnection, type DataConnectionContext, Op } from '@rfs/protocol/transfer';
 import type { AdmittedConnections } from '../admitted-connections.js';
 import { requiredAccessForRead } from '../requested-access.js';
 import { readBlock } from '../sending/read-operation.js';
 import type { DataTransferDeps } from '../service.js';
 import { runTracedOperation } from '../tracing.js';
-import { DataConnection, type DataConnectionContext } from '../wire/connection.js';
-
-import type { DomainSocketPeer } from '../wire/domain-socket.js';
-import type { SocketHandler } from '../wire/sockets.js';
+import type { DomainSocketPeer } from './domain-socket.js';
 import {
   releaseShortCircuitFds,
   requestShortCircuitFds,

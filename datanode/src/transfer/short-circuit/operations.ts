@@ -7,11 +7,11 @@ import {
   ShortCircuitShmResponseProto,
   Status,
 } from '@rfs/protocol/messages';
+import type { DataConnection } from '@rfs/protocol/transfer';
 import { type Block, formatBlock, type ReadableReplica } from '../../store/index.js';
 import { blockFromProto } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
-import type { DomainSocketPeer } from '../wire/domain-socket.js';
+import type { DomainSocketPeer } from './domain-socket.js';
 
 /** The version of the format of block and meta files (DataNode.CURRENT_BLOCK_FORMAT_VERSION). */
 const BLOCK_FORMAT_VERSION = 1;

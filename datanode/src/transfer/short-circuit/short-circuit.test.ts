@@ -7,7 +7,7 @@ import { systemClock } from '@rfs/base/system';
 import * as messages from '@rfs/protocol/messages';
 import { Status } from '@rfs/protocol/messages';
 import { BlockKeys } from '@rfs/protocol/tokens';
-import { Op } from '@rfs/protocol/transfer';
+import { DataConnection, NodeTransferSocket, Op } from '@rfs/protocol/transfer';
 import { COMPRESSIBLE_TEST_DATA, compressTestReplica } from '../../compress-dedup/rewrites.fixture.js';
 import { initReplicaRecovery, invalidateReplica, openReplicaForAppend } from '../../store/index.js';
 import {
@@ -20,12 +20,10 @@ import {
 } from '../../store/store.fixture.js';
 import { TEST_BLOCK_KEYS, type TestSecuritySettings } from '../access.fixture.js';
 import { readBlockOverConnection, testClientContext } from '../client.fixture.js';
+import { toHandedOffConnection } from '../handoff.fixture.js';
 import { TransferTestDatanode } from '../node.fixture.js';
 import { blockToProto } from '../proto-conversions.js';
-import { DataConnection } from '../wire/connection.js';
-import { listenOnDomainSocket, openDomainSocketPeer } from '../wire/domain-socket.js';
-import { toHandedOffConnection } from '../wire/handoff.fixture.js';
-import { NodeTransferSocket } from '../wire/node-sockets.js';
+import { listenOnDomainSocket, openDomainSocketPeer } from './domain-socket.js';
 
 const DATA = seededBytes(70_000);
 const BLOCK = makeTestBlock(1, 1001, DATA.length);

@@ -34,17 +34,12 @@ async function send(harness: FloodCluster, user: FloodUser | undefined, pieces: 
   const { locations } = await namenodes.call('getBlockLocations', { src: `/${user.name}/f`, offset: 0, length: 1 });
   const { locs, blockToken } = locations?.blocks[0] ?? assert.fail('the file has no block');
   const fetchKey = async () => (await namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
-  const bytes = (): boolean => {
-    onEnd();
-    return true;
-  };
-  const socket = await new DatanodeDialer(settings, systemClock, fetchKey).dial(locs[0]!.id, blockToken, {
-    bytes,
-    closed: onEnd,
-  });
-  if (socket instanceof Error) throw socket;
-  harness.closeAfterFlood(() => socket.destroy());
-  socket.send(pieces);
+  const connection = await new DatanodeDialer(settings, systemClock, fetchKey).dial(locs[0]!.id, blockToken);
+  if (connection instanceof Error) throw connection;
+  harness.closeAfterFlood(() => connection.destroy());
+  connection.idleLimitMs = 0;
+  connection.nextByte().then(onEnd, onEnd);
+  for (const piece of pieces) connection.send(piece);
   return { ended };
 }
 

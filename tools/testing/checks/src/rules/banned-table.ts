@@ -202,9 +202,9 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'datanode/src/store/disk/file-calls.ts', kinds: ['fs', 'timer'], reason: 'the files of the volumes' },
   { path: 'datanode/src/store/disk/portable-calls.ts', kinds: ['fs'], reason: 'stands in for the native addon' },
   { path: 'datanode/src/store/disk/sync-file-system.ts', kinds: ['process'], reason: 'runs sync(1) at a clean stop' },
-  { path: 'datanode/src/transfer/wire/node-sockets.ts', kinds: ['timer'], reason: 'the TCP of the data port' },
+  { path: 'common/protocol/src/transfer/node-sockets.ts', kinds: ['timer'], reason: 'the TCP of the data port' },
   {
-    path: 'datanode/src/transfer/wire/domain-socket.ts',
+    path: 'datanode/src/transfer/short-circuit/domain-socket.ts',
     kinds: ['net', 'fs', 'connection'],
     reason: 'the socket for local clients',
   },

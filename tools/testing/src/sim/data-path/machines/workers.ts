@@ -11,8 +11,8 @@ import {
   openDataWorker,
   type WorkerData,
 } from '@rfs/datanode/node';
-import { NodeTransferSocket, type TransferNetwork, transferNetworkOver } from '@rfs/datanode/transfer';
 import type { DataWorker } from '@rfs/datanode/workers';
+import { NodeTransferSocket, type TransferNetwork, transferNetworkOver } from '@rfs/protocol/transfer';
 import { InvariantViolation } from '../../world/invariant.js';
 import type { SimProcess } from '../../world/process.js';
 import type { SimFileCalls } from './file-calls.js';

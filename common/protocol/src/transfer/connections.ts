@@ -5,10 +5,10 @@ const SWEEP_MS = 1000;
 
 interface Closable {
   isIdle(nowMs: number): boolean;
-  destroy(): void;
+  timeOut(): void;
 }
 
-/** The open connections of a worker. Closes those that are idle for too long. Without connections, it has no timer. */
+/** The open connections of a worker or a client. Closes those that are idle for too long. Without connections, it has no timer. */
 export class OpenDataConnections<T extends Closable> extends Set<T> {
   private readonly sweep: PeriodicTask;
 
@@ -16,7 +16,7 @@ export class OpenDataConnections<T extends Closable> extends Set<T> {
     super();
     this.sweep = new PeriodicTask(clock, SWEEP_MS, () => {
       const nowMs = clock.monotonicMs();
-      for (const connection of this) if (connection.isIdle(nowMs)) connection.destroy();
+      for (const connection of this) if (connection.isIdle(nowMs)) connection.timeOut();
     });
   }
 

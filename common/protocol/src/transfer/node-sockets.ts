@@ -17,7 +17,6 @@ export class NodeTransferSocket implements TransferSocket {
   private remote = { address: '', port: 0 };
   /** The bytes read since the connection last yielded. */
   private sliceBytes = 0;
-  private dropped = false;
   private failure: Error | null = null;
 
   constructor(use: (socket: NodeTransferSocket) => SocketHandler) {
@@ -60,13 +59,16 @@ export class NodeTransferSocket implements TransferSocket {
     const { user } = this;
     this.socket = socket;
     // The address is stored, because a closed socket no longer has it, and the log needs it.
-    this.remote = { address: stripIpv4MappedPrefix(socket.remoteAddress), port: socket.remotePort ?? 0 };
+    const storeAddress = (): void => {
+      this.remote = { address: stripIpv4MappedPrefix(socket.remoteAddress), port: socket.remotePort ?? 0 };
+    };
+    if (socket.connecting) socket.once('connect', storeAddress);
+    else storeAddress();
     socket.on('end', () => user.ended());
     socket.on('error', (error) => {
       this.failure = error;
     });
     socket.once('close', () => user.closed(this.failure));
-    if (this.dropped) socket.destroy();
   }
 
   get remoteAddress(): string {
@@ -136,7 +138,6 @@ export class NodeTransferSocket implements TransferSocket {
   }
 
   destroy(): void {
-    this.dropped = true;
     this.socket?.destroy();
   }
 
@@ -149,7 +150,7 @@ export class NodeTransferSocket implements TransferSocket {
 }
 
 /** The data transfer protocol's use of `network`. */
-export function transferNetworkOver(network: Network): TransferNetwork {
+export function transferNetworkOver(network: Pick<Network, 'connect' | 'atEndOfIteration'>): TransferNetwork {
   return {
     endOfIteration: () => new Promise((resolve) => network.atEndOfIteration(resolve)),
     deadline(delayMs, action) {
@@ -160,10 +161,11 @@ export function transferNetworkOver(network: Network): TransferNetwork {
       return new Promise<TransferSocket>((resolve, reject) => {
         const wrapper = new NodeTransferSocket(use);
         const socket = network.connect({ host, port, timeoutMs, allowHalfOpen: true, onread: wrapper.onread() });
-        socket.once('error', reject);
+        wrapper.attach(socket);
+        const aborted = (): void => reject(new ConnectionLost('the connection attempt was aborted'));
+        socket.once('error', reject).once('close', aborted);
         socket.once('connect', () => {
-          socket.removeListener('error', reject);
-          wrapper.attach(socket);
+          socket.off('error', reject).off('close', aborted);
           resolve(wrapper);
         });
       });
@@ -172,4 +174,4 @@ export function transferNetworkOver(network: Network): TransferNetwork {
 }
 
 /** The TCP network of this machine. */
-export const tcpTransferNetwork = transferNetworkOver(systemNetwork);
+export const tcpTransferNetwork = /* @__PURE__ */ transferNetworkOver(systemNetwork);

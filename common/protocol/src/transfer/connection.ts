@@ -1,15 +1,10 @@
 import { ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { freeArrayBuffer } from '@rfs/base/system';
-import { SaslError, type StreamProtection } from '@rfs/protocol/sasl';
-import {
-  DATANODE_CONNECT_TIMEOUT_MS,
-  type Op,
-  writeDataTransferOp,
-  writeDelimitedMessage,
-} from '@rfs/protocol/transfer';
+import { SaslError, type StreamProtection } from '../sasl/index.js';
 import { ConnectionLost } from './connection-lost.js';
 import { IdleTracker } from './idle-tracker.js';
+import { DATANODE_CONNECT_TIMEOUT_MS, type Op, writeDataTransferOp, writeDelimitedMessage } from './ops.js';
 import { ReceiveBuffer } from './receive-buffer.js';
 import type { ReceiveSegmentPool } from './receive-segments.js';
 import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
@@ -28,7 +23,7 @@ const REQUEST_DEADLINE_MS = 30_000;
 /** The limit on the objects that a request is decoded into. */
 const REQUEST_HEAP_BYTES = 1 << 20;
 
-/** Objects that all connections of a worker share. */
+/** Objects that all connections of a worker or a client share. */
 export interface DataConnectionContext {
   readonly clock: Clock;
   readonly network: TransferNetwork;
@@ -63,10 +58,12 @@ export class DataConnection implements SocketHandler {
   /** The monotonic time at which the request that is being received must be complete. */
   private deadlineMs = Number.POSITIVE_INFINITY;
   private lost: ConnectionLost | null = null;
+  /** Why this side has dropped the connection. */
+  private cause: string | undefined;
   private finished = false;
   private hasResponded = false;
   private open = true;
-  private readonly lostListeners: ((error: ConnectionLost) => void)[] = [];
+  private readonly lostListeners = new Set<(error: ConnectionLost) => void>();
   private readonly goneListeners: (() => void)[] = [];
 
   constructor(context: DataConnectionContext, idleLimitMs: number) {
@@ -80,24 +77,39 @@ export class DataConnection implements SocketHandler {
   }
 
   /**
-   * Opens a connection to another datanode.
-   * @param idleLimitMs how long the connection may then be silent
+   * Opens a connection to a datanode.
+   * @param idleLimitMs how long the connection may then be silent. Connecting takes no longer than this either
+   * @param signal aborts the attempt, but has no effect afterwards
    */
   static async connect(
     context: DataConnectionContext,
     host: string,
     port: number,
     idleLimitMs: number,
+    signal?: AbortSignal,
   ): Promise<DataConnection> {
     const connection = new DataConnection(context, idleLimitMs);
     try {
       const timeoutMs = Math.min(idleLimitMs, DATANODE_CONNECT_TIMEOUT_MS);
-      await context.network.connect(host, port, timeoutMs, (socket) => connection.attach(socket));
+      const connecting = context.network.connect(host, port, timeoutMs, (socket) => connection.attach(socket));
+      await connection.abortable(connecting, signal);
     } catch (error) {
       connection.closed(error as Error);
       throw error;
     }
     return connection;
+  }
+
+  /** Awaits `work`. Until then, `signal` destroys the connection. */
+  async abortable<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+    const destroy = (): void => this.destroy();
+    if (signal?.aborted) destroy();
+    signal?.addEventListener('abort', destroy);
+    try {
+      return await work;
+    } finally {
+      signal?.removeEventListener('abort', destroy);
+    }
   }
 
   attach(socket: TransferSocket): this {
@@ -190,7 +202,9 @@ export class DataConnection implements SocketHandler {
   }
 
   closed(error: Error | null): void {
-    if (this.lost === null) this.lose(new ConnectionLost(error?.message ?? `${this.remoteAddress} disconnected`));
+    if (!this.open) return;
+    if (this.lost === null)
+      this.lose(new ConnectionLost(this.cause ?? error?.message ?? `${this.remoteAddress} disconnected`));
     this.open = false;
     this.context.connections.delete(this);
     this.inbound.close();
@@ -209,10 +223,14 @@ export class DataConnection implements SocketHandler {
     this.arrived();
   }
 
-  /** Calls `listener` once when nothing more can arrive, or at once if that is already the case. */
-  whenLost(listener: (error: ConnectionLost) => void): void {
+  /**
+   * Calls `listener` once when nothing more can arrive, or at once if that is already the case. Returns a function that
+   * removes the listener.
+   */
+  whenLost(listener: (error: ConnectionLost) => void): () => void {
     if (this.lost !== null) listener(this.lost);
-    else this.lostListeners.push(listener);
+    else this.lostListeners.add(listener);
+    return () => void this.lostListeners.delete(listener);
   }
 
   /** Resolves when the socket is closed and uses no memory any more. */
@@ -357,6 +375,15 @@ export class DataConnection implements SocketHandler {
     this.socket?.destroy();
   }
 
+  /** Destroys a connection that {@link isIdle}. */
+  timeOut(): void {
+    this.cause =
+      this.deadlineMs < Number.POSITIVE_INFINITY
+        ? 'a request was not completed in time'
+        : `no data received for ${this.idleLimitMs} ms`;
+    this.destroy();
+  }
+
   private expect(): void {
     this.awaited = true;
     this.received.happened = true;
@@ -410,7 +437,8 @@ export class DataConnection implements SocketHandler {
     if (this.lost !== null) return;
     this.lost = error;
     this.rejectWaiting(error);
-    for (const listener of this.lostListeners.splice(0)) listener(error);
+    for (const listener of this.lostListeners) listener(error);
+    this.lostListeners.clear();
   }
 }
 

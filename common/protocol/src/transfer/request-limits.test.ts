@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
-import { ClientReadStatusProto, OpWriteBlockProto } from '@rfs/protocol/messages';
-import { testClientContext } from '../client.fixture.js';
-import { DataConnection } from './connection.js';
+import { ClientReadStatusProto, OpWriteBlockProto } from '../messages/index.js';
+import { DataConnection, ReceiveSegmentPool, tcpTransferNetwork } from './index.js';
 
 function open() {
   const clock = new VirtualClock();
-  const connection = new DataConnection({ ...testClientContext(), clock, connections: new Set() }, 60_000);
+  const connection = new DataConnection(
+    { clock, network: tcpTransferNetwork, pool: new ReceiveSegmentPool(), connections: new Set() },
+    60_000,
+  );
   const receive = (bytes: Uint8Array): void => {
     connection.inbound.append(bytes);
     connection.filled(0);

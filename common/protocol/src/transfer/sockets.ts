@@ -62,7 +62,7 @@ export interface TransferNetwork {
   /** Calls `action` after a few milliseconds of real time, even if the clock is virtual. */
   deadline(delayMs: number, action: () => void): RestartableTimer;
 
-  /** Opens a connection. Rejects when this takes longer than `timeoutMs`. */
+  /** Opens a connection. Rejects when this takes longer than `timeoutMs`, or the socket is destroyed first. */
   connect(
     host: string,
     port: number,

@@ -1,17 +1,16 @@
 import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
-import { decodePacketHeaderProto } from '@rfs/protocol/messages';
-import { MAX_PACKET_BYTES, TRANSFER_VERSION } from '@rfs/protocol/transfer';
+import { decodePacketHeaderProto } from '../messages/index.js';
+import { TRANSFER_VERSION } from './ops.js';
 import { Packet } from './packet.js';
+import { MAX_PACKET_BYTES, PACKET_LENGTHS_BYTES } from './packet-head.js';
 import { RECEIVE_SEGMENT_BYTES, ReceiveSegment, type ReceiveSegmentPool } from './receive-segments.js';
 
 /** Longer requests and replies are refused. */
 const MAX_MESSAGE_BYTES = 1024 * 1024;
 /** The size of a connection's initial buffer. It suffices for requests and acks, and comes from the pool of Node.js. */
 const MESSAGES_BYTES = 4000;
-/** A socket that receives packets always gets at least this much memory. */
+/** A socket that receives packets gets at least this much memory, unless less completes the current packet. */
 const MIN_FREE_BYTES = 64 * 1024;
-/** The lengths of payload and header, which come before a packet. */
-const PACKET_LENGTHS_BYTES = 6;
 
 /**
  * Received bytes and the messages in them. They are in pooled segments. Each packet is completely in one segment, so
@@ -49,7 +48,9 @@ export class ReceiveBuffer {
       Math.min(this.expectedBytes, RECEIVE_SEGMENT_BYTES - MIN_FREE_BYTES - this.buffered),
     );
     const roomBytes = this.usesPool ? expectedBytes + MIN_FREE_BYTES : MESSAGES_BYTES / 2;
-    const needed = Math.max(this.wanted, this.buffered + roomBytes);
+    // PERF: a packet that fits is completed where it is, instead of being copied to a segment with more room.
+    const isCompleting = expectedBytes === 0 && this.wanted > this.buffered;
+    const needed = isCompleting ? this.wanted : Math.max(this.wanted, this.buffered + roomBytes);
     if (this.start === this.end && this.segment.idle && !this.adopted) {
       this.start = 0;
       this.end = 0;
