@@ -23,8 +23,8 @@ const APACHE_TUNING: HadoopSettings = {
   'dfs.namenode.stale.datanode.interval': 9000,
 };
 
-/** Whether a client has Hadoop's default settings, or those of docs/guides/clients/configuration.md. */
-export type ClientSettings = 'default' | 'recommended';
+/** Whether a client has Hadoop's default settings, those of docs/guides/clients/configuration.md, or also its timeout for batch jobs. */
+export type ClientSettings = 'default' | 'recommended' | 'batch';
 
 /** A cluster with an installed cluster's defaults. Each daemon has a network host, and all clients share another one. */
 export class HostCluster {
@@ -116,6 +116,8 @@ export class HostCluster {
           };
     writeConfiguration(testbed, addresses, 'conf/default');
     writeConfiguration(testbed, { ...addresses, ...RECOMMENDED_CLIENT_PROPERTIES }, 'conf/recommended');
+    const batch = { ...RECOMMENDED_CLIENT_PROPERTIES, 'dfs.client.socket-timeout': 10_000 };
+    writeConfiguration(testbed, { ...addresses, ...batch }, 'conf/batch');
     const common = { ...addresses, ...(this.isApache ? APACHE_TUNING : { 'rfs.cluster.secret-file': secretFile }) };
     for (const host of servers) {
       const directories = {

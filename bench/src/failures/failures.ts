@@ -10,7 +10,7 @@ import { type ClientSettings, HostCluster } from './cluster.js';
 const { values } = parseArgs({
   options: {
     peers: { type: 'string', default: 'apache,rfs' },
-    scenes: { type: 'string', default: 'rolling,three,freeze,spark,namenode' },
+    scenes: { type: 'string', default: 'rolling,three,freeze,spark,batch,namenode' },
     rounds: { type: 'string', default: '3' },
   },
 });
@@ -35,6 +35,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   three: { datanodes: 3, namenodes: 1, play: (cluster) => restart(cluster, 1, 'one of three datanodes restarts') },
   freeze: { datanodes: 5, namenodes: 1, isConcurrent: true, play: freezeDatanode },
   spark: { datanodes: 5, namenodes: 1, play: freezeDatanodeDuringJob },
+  batch: { datanodes: 5, namenodes: 1, play: freezeDatanodeDuringBatchJob },
   namenode: { datanodes: 3, namenodes: 3, play: freezeNamenode },
 };
 
@@ -80,8 +81,8 @@ async function startLoad(cluster: HostCluster, settings: ClientSettings) {
   return cluster.startClient<Figures>(settings, await cluster.java(settings, LOAD));
 }
 
-async function startSpark(cluster: HostCluster) {
-  return cluster.startClient('recommended', [await sparkPython(), SPARK_JOB]);
+async function startSpark(cluster: HostCluster, settings: ClientSettings = 'recommended') {
+  return cluster.startClient(settings, [await sparkPython(), SPARK_JOB]);
 }
 
 async function secondsOf(work: Promise<unknown>): Promise<number> {
@@ -121,16 +122,24 @@ async function freezeDatanode(cluster: HostCluster): Promise<Figures> {
   };
 }
 
-async function freezeDatanodeDuringJob(cluster: HostCluster): Promise<Figures> {
-  const spark = await startSpark(cluster);
+/** The seconds of a Spark job in a healthy cluster, and of one during which a datanode freezes. */
+async function timeSparkJobs(cluster: HostCluster, settings: ClientSettings) {
+  const spark = await startSpark(cluster, settings);
   await spark('prepare');
-  const healthySeconds = await secondsOf(spark('job'));
+  const healthy = await secondsOf(spark('job'));
   const job = secondsOf(spark('job'));
-  await sleep((1000 * healthySeconds) / 4);
-  return {
-    'a Spark job, s': healthySeconds,
-    '... during which a datanode freezes, s': await cluster.whileFrozen('dn1', () => job),
-  };
+  await sleep((1000 * healthy) / 4);
+  return { healthy, frozen: await cluster.whileFrozen('dn1', () => job) };
+}
+
+async function freezeDatanodeDuringJob(cluster: HostCluster): Promise<Figures> {
+  const { healthy, frozen } = await timeSparkJobs(cluster, 'recommended');
+  return { 'a Spark job, s': healthy, '... during which a datanode freezes, s': frozen };
+}
+
+async function freezeDatanodeDuringBatchJob(cluster: HostCluster): Promise<Figures> {
+  const { frozen } = await timeSparkJobs(cluster, 'batch');
+  return { 'a datanode freezes: a Spark job with a socket timeout of 10 s, s': frozen };
 }
 
 /** The first namenode has bootstrapped the group and leads it, and the client tries it first. */

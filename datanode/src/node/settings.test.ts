@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { datanodeOptions, findUnusedSettings, loadConfig } from '@rfs/base/config';
-import { reservedSpaceOf, volumeLocations, workerCount } from './settings.js';
+import { clientOptions, datanodeOptions, findUnusedSettings, loadConfig } from '@rfs/base/config';
+import {
+  diskSettings,
+  reservedSpaceOf,
+  stripedReadSettings,
+  transferSettings,
+  volumeLocations,
+  workerCount,
+} from './settings.js';
 
 function workers(cores: number, disks: number, given: Readonly<Record<string, string>> = {}): number {
   const directories = Array.from({ length: disks }, (_, disk) => `/disk${disk}`).join(',');
@@ -32,4 +39,18 @@ test('space is reserved by directory and storage type, by directory, by type, or
   assert.deepEqual(reserved, ['1,0', '2,0', '3,0', '4,5']);
   const { missing, misspelt } = findUnusedSettings(config);
   assert.deepEqual([...missing, ...misspelt], []);
+});
+
+test("the clients' socket timeout lengthens the datanode's deadlines, but never shortens them", () => {
+  const deadlines = (timeout: string): number[] => {
+    const properties = { 'dfs.client.socket-timeout': timeout };
+    const config = loadConfig(
+      { ...clientOptions, ...datanodeOptions },
+      { properties, system: { 'user.name': 'hdfs' } },
+    );
+    const { stallMs } = diskSettings(config).timeouts;
+    return [transferSettings(config).readTimeoutMs, stripedReadSettings(config).socketTimeoutMs, stallMs];
+  };
+  assert.deepEqual(deadlines('10000'), [60_000, 60_000, 30_000]);
+  assert.deepEqual(deadlines('120000'), [120_000, 120_000, 60_000]);
 });

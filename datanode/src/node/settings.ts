@@ -34,10 +34,15 @@ export function workerCount(config: Config, cores = usableCores()): number {
   );
 }
 
+/** A site file that is shared with clients may have a short timeout for them, which must not shorten the datanode's. */
+function socketTimeoutMs(config: Config): number {
+  return Math.max(config.get(options.socketTimeoutMs), config.get(options.minSocketTimeoutMs));
+}
+
 export function diskSettings(config: Config): { timeouts: DiskTimeouts; syncsBehindWrites: boolean | undefined } {
   return {
-    // The stall timeout must be shorter than the client's timeout, or the client would blame a neighbouring datanode.
-    timeouts: { stallMs: config.get(options.socketTimeoutMs) / 2, failureMs: config.get(options.diskTimeoutMs) },
+    // The stall timeout must be shorter than the socket timeout, or a neighbouring datanode would be blamed.
+    timeouts: { stallMs: socketTimeoutMs(config) / 2, failureMs: config.get(options.diskTimeoutMs) },
     syncsBehindWrites: config.get(options.syncBehindWrites),
   };
 }
@@ -52,7 +57,7 @@ export function slowDiskSettings(config: Config): SlowDiskSettings {
 
 export function transferSettings(config: Config): TransferSettings {
   return {
-    readTimeoutMs: config.get(options.socketTimeoutMs),
+    readTimeoutMs: socketTimeoutMs(config),
     writeTimeoutMs: config.get(options.socketWriteTimeoutMs),
     keepaliveMs: config.get(options.socketKeepaliveMs),
     maxConnections: config.get(options.maximumTransfers),
@@ -92,6 +97,7 @@ export function stripedReadSettings(config: Config): ClientSettings {
   return {
     ...clientSettings(config),
     useDatanodeHostname,
+    socketTimeoutMs: socketTimeoutMs(config),
     slowInternalBlockMs: config.get(options.stripedReadTimeoutMs),
   };
 }

@@ -14,7 +14,7 @@ import type { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
 import type { SilentSuccessorMonitor } from './receiving/silent-successors.js';
 
 export interface TransferSettings {
-  /** A transfer times out when nothing arrives for this long (dfs.client.socket-timeout). */
+  /** A transfer times out when nothing arrives for this long. */
   readonly readTimeoutMs: number;
   /** A receiver that reads nothing for this long has failed. */
   readonly writeTimeoutMs: number;

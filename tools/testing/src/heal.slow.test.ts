@@ -264,6 +264,7 @@ test('one of two volumes fails under load: the datanode continues, and all repli
 test('a datanode that hangs in the middle of a pipeline and of a read does not stop its client', async () => {
   const settings = {
     'dfs.client.socket-timeout': '2000',
+    'rfs.datanode.socket-timeout.min': '2000',
     'dfs.client.block.write.replace-datanode-on-failure.policy': 'NEVER',
   };
   const healing = await HealingCluster.start(3, settings, '--no-restart');

@@ -3,10 +3,11 @@ import { ByteWriter } from '@rfs/base/bytes';
 import type { PipelineAckProto } from '@rfs/protocol/messages';
 import { PipelineAckProto as PipelineAckCodec, Status } from '@rfs/protocol/messages';
 import type { ConnectionLost, DataConnection, Packet } from '@rfs/protocol/transfer';
-import { writeDelimitedMessage } from '@rfs/protocol/transfer';
+import { HEARTBEAT_SEQNO, makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
 import { ABANDONED, type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk } from '../../store/index.js';
 import type { ClientTrafficShare } from '../fair-share.js';
 import type { DownstreamDatanode, DownstreamListener } from './downstream.js';
+import { type HeartbeatAckSource, HeartbeatAcks } from './heartbeat-acks.js';
 import { PacketResponder, type PacketResponderListener } from './packet-responder.js';
 import { SocketReadCoalescer } from './read-coalescer.js';
 import type { PipelineReplicaWriter, ReplicaInPipeline, WritePlan } from './replica-in-pipeline.js';
@@ -48,6 +49,8 @@ interface ReceiverOptions {
   readonly format: ChecksumFormat;
   /** True for clients' pipelines: acks are sent back on the source connection. */
   readonly acks: boolean;
+  /** For how long heartbeat acks are sent while an ack is late. Undefined if the sender does not accept them. */
+  readonly heartbeatsForMs?: number | undefined;
   /** The user of the sender's token, and the length that it allows. The tokens of daemons have neither. */
   readonly user?: string | undefined;
   readonly maxBytes?: number;
@@ -69,12 +72,15 @@ interface ReceiverOptions {
  * client's pipeline is finalized before its last ack is sent. A copy is finalized when its last packet is on disk.
  * Backpressure: it stops reading while the disk or the next datanode is behind.
  */
-export class BlockReceiver implements PipelineReplicaWriter, PacketResponderListener, DownstreamListener {
+export class BlockReceiver
+  implements PipelineReplicaWriter, PacketResponderListener, DownstreamListener, HeartbeatAckSource
+{
   readonly user: string | undefined;
   readonly client: string;
   private readonly options: ReceiverOptions;
   private readonly responder: PacketResponder;
   private readonly acks = new ByteWriter(512);
+  private readonly heartbeats: HeartbeatAcks | undefined;
   private inPipeline: ReplicaInPipeline | null = null;
   private coalescer: SocketReadCoalescer | null = null;
   private ackedBytes = 0;
@@ -99,6 +105,8 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
     this.user = options.user;
     this.client = options.share.client;
     this.responder = new PacketResponder(this, options.acks && hasDownstream);
+    if (options.heartbeatsForMs !== undefined)
+      this.heartbeats = new HeartbeatAcks(options.source.context.clock, options.heartbeatsForMs, this);
     this.done = new Promise((resolve, reject) => {
       this.resolve = resolve;
       this.reject = reject;
@@ -200,7 +208,18 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
 
   sendAck(ack: PipelineAckProto): void {
     this.hasAckedPacket ||= ack.seqno >= 0;
+    this.heartbeats?.packetAcknowledged();
     if (this.options.acks && !this.hasEnded) writeDelimitedMessage(this.acks, PipelineAckCodec, ack);
+  }
+
+  /** While reading is paused, packets may wait in the socket. */
+  get owesAck(): boolean {
+    return !this.responder.isBroken && (this.responder.hasPackets || this.flow !== 'reading');
+  }
+
+  sendHeartbeatAck(): void {
+    writeDelimitedMessage(this.acks, PipelineAckCodec, makeAck(HEARTBEAT_SEQNO, [Status.SUCCESS]));
+    this.flushAcks();
   }
 
   acknowledged(endBytes: number): void {
@@ -235,6 +254,7 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
   private enter(state: ReceiverState): void {
     assert(TRANSITIONS[this.state].includes(state), `a block receiver that is ${this.state} cannot become ${state}`);
     this.state = state;
+    if (this.hasEnded) this.heartbeats?.stop();
   }
 
   private get hasEnded(): boolean {
@@ -275,6 +295,7 @@ export class BlockReceiver implements PipelineReplicaWriter, PacketResponderList
 
   private receivePacket(packet: Packet): void {
     const { writer } = this.replica;
+    this.heartbeats?.packetReceived();
     const problem = this.whyMisplaced(packet);
     if (problem !== undefined) {
       packet.release();

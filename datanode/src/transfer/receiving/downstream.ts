@@ -22,6 +22,11 @@ const UNSENT_FRACTION = 2 / 3;
  */
 const IDLE_FRACTION = 0.9;
 
+/** How long this datanode waits for the rest of the pipeline. Each datanode waits longer than the next one. */
+export function pipelineTimeoutMs({ settings }: DataTransferDeps, { targets }: OpWriteBlockProto): number {
+  return settings.readTimeoutMs + TIMEOUT_EXTENSION_MS * targets.length;
+}
+
 /** Gets the messages and events of the next datanode in a pipeline. */
 export interface DownstreamListener {
   downstreamAcks(acks: readonly PipelineAckProto[]): void;
@@ -72,7 +77,7 @@ export class DownstreamDatanode {
   ): Promise<{ downstream: DownstreamDatanode; reply: BlockOpResponseProto | undefined }> {
     const target = request.targets[0] as DatanodeInfoProto;
     const { readTimeoutMs } = service.settings;
-    const timeoutMs = readTimeoutMs + TIMEOUT_EXTENSION_MS * request.targets.length;
+    const timeoutMs = pipelineTimeoutMs(service, request);
     const connecting = connectToPeer(service, target.id, request.header.baseHeader.token, timeoutMs);
     let unwatch!: () => void;
     const dropped = new Promise<never>((_, reject) => {

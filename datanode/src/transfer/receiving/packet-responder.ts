@@ -117,6 +117,11 @@ export class PacketResponder {
     if (this.state === 'acknowledging') this.breakWith([], Status.OOB_RESTART);
   }
 
+  /** True while a packet awaits its ack. */
+  get hasPackets(): boolean {
+    return this.entries.length > 0;
+  }
+
   get isBroken(): boolean {
     return this.state === 'broken';
   }

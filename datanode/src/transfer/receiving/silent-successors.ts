@@ -6,8 +6,11 @@ import type { OpWriteBlockProto, RfsSilentDatanodeProto } from '@rfs/protocol/me
 const OVERDUE_MS = 2000;
 /** A writer may go on without a replacement, which must not leave it with one replica. */
 const MIN_PIPELINE_SIZE = 3;
-/** Hadoop's client and rfs's have such names. Some others cannot recover a pipeline, but outlast a pause. */
-const RECOVERING_CLIENT_PREFIX = 'DFSClient_';
+
+/** True for Hadoop's client and rfs's. Some others cannot recover a pipeline, but outlast a pause. */
+export function isFromDfsClient({ header }: OpWriteBlockProto): boolean {
+  return header.clientName.startsWith('DFSClient_');
+}
 
 /** The next datanode of a pipeline. */
 interface Successor {
@@ -33,8 +36,7 @@ export class SilentSuccessorMonitor {
 
   /** Watches the first target of `request` until the returned function is called. */
   watch(request: OpWriteBlockProto, successor: Successor): () => void {
-    if (request.pipelineSize >= MIN_PIPELINE_SIZE && request.header.clientName.startsWith(RECOVERING_CLIENT_PREFIX))
-      this.watched.set(successor, request);
+    if (request.pipelineSize >= MIN_PIPELINE_SIZE && isFromDfsClient(request)) this.watched.set(successor, request);
     return () => void this.watched.delete(successor);
   }
 

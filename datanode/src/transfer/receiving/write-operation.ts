@@ -20,7 +20,8 @@ import {
 } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
 import { BlockReceiver } from './block-receiver.js';
-import { DownstreamDatanode } from './downstream.js';
+import { DownstreamDatanode, pipelineTimeoutMs } from './downstream.js';
+import { acceptsHeartbeatAcks } from './heartbeat-acks.js';
 import { slowPeerReportName } from './peer-latencies.js';
 
 /** The expected length of a new replica if the request does not have it. */
@@ -74,6 +75,7 @@ export async function writeBlock(
       source,
       format,
       acks,
+      heartbeatsForMs: acks && acceptsHeartbeatAcks(request) ? pipelineTimeoutMs(service, request) : undefined,
       user,
       maxBytes,
       checkWriter,

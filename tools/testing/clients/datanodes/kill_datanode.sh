@@ -3,7 +3,7 @@
 # position in the pipeline is tried. Each file must be complete in the end.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 UP_OPTIONS=--no-restart
-start_cluster 5 dfs.replication=3 dfs.client.socket-timeout=5000
+start_cluster 5 dfs.replication=3 dfs.client.socket-timeout=5000 rfs.datanode.socket-timeout.min=5s
 # One line "PID PORT" for each datanode.
 if [ "$TARGET" = apache ]; then
   for i in 1 2 3 4 5; do

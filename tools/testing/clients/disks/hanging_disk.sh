@@ -9,6 +9,7 @@ http=127.0.0.1:$(free_port)
 LD_PRELOAD=$work/faulty_disk.so FAULTY_DISKS=$work/disks:$work/0:$work/1 UV_USE_IO_URING=0 \
   node "$project/tools/rfs/bin/rfs.js" datanode --data-dir "$work/0,$work/1" --http-address "$http" \
   --address 127.0.0.1:0 --ipc-address 127.0.0.1:0 -D dfs.heartbeat.interval=500ms -D dfs.client.socket-timeout=4000 \
+  -D rfs.datanode.socket-timeout.min=4s \
   -D dfs.datanode.disk.check.timeout=10s -D dfs.datanode.failed.volumes.tolerated=1 2> "$work/datanode.log" >&2 &
 datanode=$!
 cleanup() { kill -9 $datanode 2> /dev/null; }

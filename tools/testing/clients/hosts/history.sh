@@ -81,7 +81,7 @@ check_mirror() {
 
 # With Hadoop's default timeouts of one and two minutes, a client would sleep through a whole fault.
 start_variant "$variant" dfs.heartbeat.interval=1 ipc.client.rpc-timeout.ms=4000 ipc.ping.interval=4000 ipc.client.connect.timeout=2000 \
-  dfs.client.socket-timeout=3000 dfs.client.failover.sleep.max.millis=1000 dfs.client.retry.window.base=300 \
+  dfs.client.socket-timeout=3000 rfs.datanode.socket-timeout.min=3s dfs.client.failover.sleep.max.millis=1000 dfs.client.retry.window.base=300 \
   dfs.client.block.write.replace-datanode-on-failure.best-effort=true dfs.client.write.exclude.nodes.cache.expiry.interval.millis=5000
 start_clients
 [ "$variant" != mirror ] || hosts start spare mirror "$rfs" mirror --interval 2s "${mirrored[@]}"

@@ -32,7 +32,7 @@ start_s3 6 "rfs.namenode.placement.policy=$placement" "dfs.hosts.exclude=$work/e
   dfs.blocksize=262144 dfs.namenode.fs-limits.min-block-size=0 dfs.balancer.getBlocks.min-block-size=1 \
   dfs.namenode.redundancy.interval.seconds=1 dfs.namenode.decommission.interval=1 dfs.namenode.reconstruction.pending.timeout-sec=10 \
   dfs.blockreport.intervalMsec=$((slow * 20000)) dfs.datanode.directoryscan.interval=$((slow * 10))s dfs.datanode.scan.period.hours=$((slow * 15))s \
-  dfs.block.scanner.volume.bytes.per.second=8m dfs.client.socket-timeout=8000 dfs.client.retry.window.base=500 \
+  dfs.block.scanner.volume.bytes.per.second=8m dfs.client.socket-timeout=8000 rfs.datanode.socket-timeout.min=8s dfs.client.retry.window.base=500 \
   rfs.datanode.trash.interval=2s rfs.conversion.grace=10s rfs.storage.interval=$((slow * 5))s rfs.tiering.interval=$((slow * 8))s \
   rfs.journal.segment.bytes=256k rfs.journal.retained.bytes=1m rfs.events.retained.bytes=256k \
   dfs.datanode.max.locked.memory=8m dfs.namenode.path.based.cache.refresh.interval.ms=3000

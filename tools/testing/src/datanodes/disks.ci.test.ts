@@ -19,6 +19,7 @@ const QUICK = {
 };
 const TWO_DISKS = {
   'dfs.client.socket-timeout': '2000',
+  'rfs.datanode.socket-timeout.min': '2000',
   'dfs.datanode.disk.check.timeout': '4s',
   'dfs.datanode.failed.volumes.tolerated': '1',
 };

@@ -33,6 +33,7 @@ const SETTINGS = {
   'dfs.namenode.redundancy.interval.seconds': '1',
   'dfs.namenode.reconstruction.pending.timeout-sec': '10',
   'dfs.client.socket-timeout': '5000',
+  'rfs.datanode.socket-timeout.min': '5000',
   'dfs.datanode.disk.check.timeout': '12s',
   'dfs.datanode.failed.volumes.tolerated': '1',
 };

@@ -410,6 +410,14 @@ export const datanodeOptions = {
     help: 'Maximum number of slow disks of a storage type that get no new replicas. By default, all are avoided.',
     reconfigurable: true,
   }),
+  minSocketTimeoutMs: defineOption({
+    key: 'rfs.datanode.socket-timeout.min',
+    type: durationSetting('ms', 1),
+    default: '60s',
+    help:
+      'Time for which a datanode waits for clients and other datanodes, unless dfs.client.socket-timeout is longer. ' +
+      'It waits half as long for a disk.',
+  }),
   socketWriteTimeoutMs: defineOption({
     key: 'dfs.datanode.socket.write.timeout',
     type: durationSetting('ms'),

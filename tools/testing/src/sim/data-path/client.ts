@@ -10,7 +10,7 @@ import { drawInitialWallClockMs, type SimProcess } from '../world/process.js';
 import { commonPrefixBytes, DIRECTORY, type Ledger, LedgerFile } from './ledger.js';
 import { SimThreadNetwork } from './machines/sockets.js';
 import type { SimHost } from './machines/tcp.js';
-import { type ClientJob, pick } from './plan.js';
+import { type ClientJob, longestTimeoutMs, pick } from './plan.js';
 import type { DataPathWorld } from './world.js';
 
 const MAX_FILES = 12;
@@ -256,6 +256,7 @@ export class DataPathClient {
     const firstBlockAt = openedBytes - (openedBytes % plan.blockBytes);
     const isSyncedSoFar = file.syncedBytes === file.bytes.length;
     file.syncsBlocks = isSyncedSoFar && (syncBlocks || plan.syncsOnClose);
+    let checkPipeline = (): void => undefined;
     for (let steps = random.below(MAX_STEPS); steps >= 0 && !this.ending.signal.aborted; steps--) {
       const step = pick(random, plan.steps);
       await (step === 'idle'
@@ -273,10 +274,13 @@ export class DataPathClient {
         // The first hsync covers only the current block. All later blocks are synced when they end.
         file.syncsBlocks ||= step === 'hsync' && isSyncedSoFar && file.bytes.length <= firstBlockAt + plan.blockBytes;
         ledger.flushed(file, step === 'hsync');
+        checkPipeline();
+        if (file.bytes.length > openedBytes) checkPipeline = this.watchPipeline(file);
       }
     }
     if (random.below(100) < plan.dyingPercent) return this.die();
     await this.timed(file, 'close', stream.close());
+    checkPipeline();
     file.flushedBytes = file.bytes.length;
     if (file.syncsBlocks) file.syncedBytes = file.bytes.length;
     ledger.settled(
@@ -284,6 +288,18 @@ export class DataPathClient {
       ledger.inodeOf(file).blocks.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0),
     );
     ledger.excuseLosses([file]);
+  }
+
+  /** Returns a check that no stalled disk has broken the pipeline that is open now. Each recovery changes the stamp. */
+  private watchPipeline(file: LedgerFile): () => void {
+    const last = this.ledger.inodeOf(file).blocks.at(-1);
+    const stamp = last?.stamp;
+    return () =>
+      assertInvariant(
+        this.world.plan.scenario !== 'stalled disks' || last?.stamp === stamp,
+        'open pipeline',
+        () => `a stalled disk has broken the pipeline of ${file.path}`,
+      );
   }
 
   private die(): Promise<never> {
@@ -312,16 +328,16 @@ export class DataPathClient {
 
   /** One silent datanode costs a writer at most one timeout. */
   private async timed({ path, bytes }: LedgerFile, step: string, call: Promise<void>): Promise<void> {
-    const { scenario, socketTimeoutMs } = this.world.plan;
+    const { plan } = this.world;
     const [beganMs, isProtected] = [this.process.monotonicMs(), this.isProtected];
     await call;
     const tookMs = Math.round(this.process.monotonicMs() - beganMs);
     this.log.info(step, { path, lengthBytes: bytes.length, tookMs });
     if (step !== 'write') this.counts.flushes++;
     assertInvariant(
-      !isProtected || tookMs <= socketTimeoutMs + TIMEOUT_SLACK_MS,
+      !isProtected || tookMs <= longestTimeoutMs(plan) + TIMEOUT_SLACK_MS,
       'timeout',
-      () => `a ${scenario} delays the ${step} of ${path} by ${tookMs} ms`,
+      () => `a ${plan.scenario} delays the ${step} of ${path} by ${tookMs} ms`,
     );
   }
 }

@@ -8,12 +8,13 @@ import type { Ledger } from './ledger.js';
 import type { DatanodeMachine } from './machines/datanode.js';
 import type { SimDisk } from './machines/disk.js';
 import type { SimHost } from './machines/tcp.js';
-import { type DataPathFault, pick } from './plan.js';
+import { type DataPathFault, longestTimeoutMs, pick } from './plan.js';
 import type { DataPathWorld } from './world.js';
 
 /** In a rolling restart, the operator waits this long after a datanode is back. */
 const ROLLING_PAUSE_MS = 4000;
 const SHORT_PAUSE_MS = 15_000;
+const [DISK_STALL_MS, BETWEEN_STALLS_MS] = [25_000, 5000];
 const POLL_MS = 250;
 /** After a power cut, half of the machines return within this time. */
 const REBOOT_MS = 500;
@@ -58,6 +59,7 @@ export class DataPathNemesis {
     const { scenario, durationMs, preludeMs } = world.plan;
     if (scenario === 'mixed') return this.strikeLater();
     if (scenario === 'short pauses') return this.pauseInTurn();
+    if (scenario === 'stalled disks') return this.stallInTurn();
     if (scenario === 'silent datanode' && preludeMs > 0) await this.playPrelude();
     world.protectsWritersFromMs = world.site.scheduler.nowMs;
     if (scenario === 'rolling restart') return this.restartInTurn(0);
@@ -80,7 +82,7 @@ export class DataPathNemesis {
     this.strikeLater();
     await site.runFor(plan.preludeMs);
     for (const repair of this.repairs) this.repair(repair);
-    await site.runFor(CALM_MS + plan.socketTimeoutMs);
+    await site.runFor(CALM_MS + longestTimeoutMs(plan));
     await site.waitFor('a datanode has not returned', () => datanodes.every((each) => world.isInService(each)));
   }
 
@@ -132,6 +134,13 @@ export class DataPathNemesis {
     const forMs = this.random.below(SHORT_PAUSE_MS);
     this.strike('pause a datanode', forMs);
     this.after(forMs + POLL_MS, () => this.pauseInTurn());
+  }
+
+  private stallInTurn(): void {
+    this.after(BETWEEN_STALLS_MS, () => {
+      this.strike('hung disk', DISK_STALL_MS);
+      this.after(DISK_STALL_MS, () => this.stallInTurn());
+    });
   }
 
   private restartInTurn(turn: number): void {

@@ -30,9 +30,9 @@ const LOSSES = ['power cut', 'lose unsynced bytes', 'failed disk'] as const;
 /**
  * Runs with a single kind of fault, in which more is promised. In the first two, no write may fail or wait for more than one
  * timeout. A silent datanode may follow any outages. Pauses that are shorter than the timeout must not disturb an idle writer.
- * Other runs mix their faults.
+ * Disks that stall for longer than the clients' timeout, but not the datanodes', must not disturb an open pipeline. Other runs mix their faults.
  */
-const SCENARIOS = ['rolling restart', 'silent datanode', 'short pauses'] as const;
+const SCENARIOS = ['rolling restart', 'silent datanode', 'short pauses', 'stalled disks'] as const;
 const JOBS = ['create', 'append', 'truncate', 'read', 'replicate', 'recover', 'delete'] as const;
 const STEPS = ['write', 'hflush', 'hsync', 'idle'] as const;
 
@@ -52,7 +52,7 @@ export function drawPlan(seed: number) {
   const one = <const T>(...choices: T[]): T => pick(random, choices);
   const weighted = <T>(all: readonly T[], ...weights: number[]): T[] =>
     all.flatMap((each) => Array<T>(one(...weights)).fill(each));
-  const scenario = one(...SCENARIOS, ...Array<'mixed'>(12).fill('mixed'));
+  const scenario = one(...SCENARIOS, ...Array<'mixed'>(11).fill('mixed'));
   const isStriped = scenario === 'mixed' && one(true, false, false, false);
   const bytesPerChecksum = one(16, 64, 512);
   const faults: DataPathFault[] = [
@@ -103,14 +103,22 @@ export function drawPlan(seed: number) {
     packetsInFlight: one(1, 4, 80),
     writeBytes: one(40, 1500, 10_000),
     socketBufferBytes: one(700, 8192, 1 << 20),
-    socketTimeoutMs: scenario === 'short pauses' ? 60_000 : one(3000, 10_000, 60_000),
+    socketTimeoutMs:
+      scenario === 'short pauses' ? 60_000 : scenario === 'stalled disks' ? 3000 : one(3000, 10_000, 60_000),
     /** Half of all truncates follow a snapshot, so that the last block is copied. */
     takesSnapshots: one(true, false, false),
     hasBlockTokens: one(true, false, false),
     syncsOnClose: one(true, false, false, false),
     replacesDatanodes: scenario === 'mixed' ? one('DEFAULT', 'ALWAYS', 'NEVER') : 'DEFAULT',
     isBestEffort: scenario === 'mixed' && one(true, false),
+    /** The datanodes wait for this long or for the clients' timeout, whichever is longer. */
+    minDatanodeTimeoutMs: scenario === 'stalled disks' ? 60_000 : one(3000, 3000, 60_000),
   };
+}
+
+/** The socket timeout of the datanodes, which is never shorter than that of the clients. */
+export function longestTimeoutMs({ socketTimeoutMs, minDatanodeTimeoutMs }: DataPathPlan): number {
+  return Math.max(socketTimeoutMs, minDatanodeTimeoutMs);
 }
 
 /** The configuration of the clients and datanodes. All other settings have their defaults. */
@@ -134,6 +142,7 @@ export function configOf(plan: DataPathPlan, namenodes: readonly string[], hostN
     'dfs.client-write-packet-size': plan.packetBytes,
     'dfs.client.write.max-packets-in-flight': plan.packetsInFlight,
     'dfs.client.socket-timeout': plan.socketTimeoutMs,
+    'rfs.datanode.socket-timeout.min': plan.minDatanodeTimeoutMs,
     'dfs.client.block.write.replace-datanode-on-failure.policy': plan.replacesDatanodes,
     'dfs.client.block.write.replace-datanode-on-failure.best-effort': plan.isBestEffort,
   };

@@ -26,6 +26,7 @@ const recoversDuringOutages = (plan: DataPathPlan): boolean =>
 const RECEIVER = 'datanode/dist/transfer/receiving/block-receiver.js';
 const RESPONDER = 'datanode/dist/transfer/receiving/packet-responder.js';
 const DOWNSTREAM = 'datanode/dist/transfer/receiving/downstream.js';
+const HEARTBEATS = 'datanode/dist/transfer/receiving/heartbeat-acks.js';
 const WRITER = 'datanode/dist/store/writing/replica-writer.js';
 const RECOVERY = 'datanode/dist/recovery/block-recovery.js';
 const STORE_RECOVERY = 'datanode/dist/store/writing/block-recovery.js';
@@ -131,6 +132,14 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
       { module: DOWNSTREAM, right: 'ack.seqno !== HEARTBEAT_SEQNO', wrong: 'true' },
       { module: DOWNSTREAM, right: 'packet.seqno !== HEARTBEAT_SEQNO', wrong: 'true' },
     ],
+  },
+  'no heartbeat acks are sent': {
+    needs: ({ scenario }) => scenario === 'stalled disks',
+    patches: [{ module: HEARTBEATS, right: 'this.waitedMs > 0', wrong: 'false' }],
+  },
+  'each datanode sends heartbeat acks': {
+    needs: ({ scenario }) => scenario === 'stalled disks',
+    patches: [{ module: HEARTBEATS, right: 'request.pipelineSize === request.targets.length + 1', wrong: 'true' }],
   },
   'a deletion is sent without the last check of redundancy': {
     needs: ({ jobs, thinkMs }) => thinkMs < 1000 && jobs.filter((job) => job === 'replicate').length > 1,
