@@ -15,12 +15,12 @@ import {
   StorageTypeProto,
   type TokenProto,
 } from '@rfs/protocol/messages';
-import type { Packet } from '@rfs/protocol/transfer';
 import {
   DataConnection,
   type DataConnectionContext,
   encodePacketBuffers,
   Op,
+  type Packet,
   ReceiveSegmentPool,
   tcpTransferNetwork,
 } from '@rfs/protocol/transfer';

@@ -3,8 +3,7 @@ import net from 'node:net';
 import { socketDescriptorOf } from '@rfs/base/network';
 import { SocketDescriptor } from '@rfs/base/system';
 import type { HandedOffConnection } from '@rfs/base/threads';
-import type { SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
-import { NodeTransferSocket } from '@rfs/protocol/transfer';
+import { NodeTransferSocket, type SocketHandler, type TransferSocket } from '@rfs/protocol/transfer';
 
 /** An accepted connection as a worker gets it. */
 export function toHandedOffConnection(socket: net.Socket): Pick<HandedOffConnection, 'open'> {

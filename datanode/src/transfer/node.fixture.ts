@@ -12,8 +12,12 @@ import { seededRandom, systemClock } from '@rfs/base/system';
 import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
-import type { DataConnectionContext, SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
-import { tcpTransferNetwork } from '@rfs/protocol/transfer';
+import {
+  type DataConnectionContext,
+  type SocketHandler,
+  type TransferSocket,
+  tcpTransferNetwork,
+} from '@rfs/protocol/transfer';
 import { declareLatencyHistograms } from '../node/metrics/latencies.js';
 import {
   type Block,

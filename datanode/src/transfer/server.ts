@@ -18,8 +18,7 @@ import {
   Status,
 } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
-import type { SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
-import { ConnectionLost, DataConnection, Op } from '@rfs/protocol/transfer';
+import { ConnectionLost, DataConnection, Op, type SocketHandler, type TransferSocket } from '@rfs/protocol/transfer';
 import type { AdmittedConnections } from './admitted-connections.js';
 import { DECODING_LIMITS, serveBlockGroupChecksum } from './block-groups/group-checksum.js';
 import { recordTransferRequest } from './counters.js';

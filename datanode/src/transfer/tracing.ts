@@ -1,6 +1,5 @@
 import type { ClientOperationHeaderProto } from '@rfs/protocol/messages';
-import type { DataConnection } from '@rfs/protocol/transfer';
-import { parentSpanOfRequest, traceInfoOf } from '@rfs/protocol/transfer';
+import { type DataConnection, parentSpanOfRequest, traceInfoOf } from '@rfs/protocol/transfer';
 import type { DataTransferDeps } from './service.js';
 
 interface TracedRequest {

@@ -5,8 +5,7 @@ import {
   OpWriteBlockProto_BlockConstructionStage as Stage,
   type StorageTypeProto,
 } from '@rfs/protocol/messages';
-import type { DataConnection } from '@rfs/protocol/transfer';
-import { encodePacketBuffers, Op } from '@rfs/protocol/transfer';
+import { type DataConnection, encodePacketBuffers, Op } from '@rfs/protocol/transfer';
 import { type Block, type ChecksumFormat, checksumsOf } from '../../store/index.js';
 import { connectToPeer } from '../handshake.js';
 import { blockToProto, checksumFormatToProto } from '../proto-conversions.js';

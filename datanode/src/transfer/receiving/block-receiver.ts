@@ -2,8 +2,14 @@ import { assert } from '@rfs/base/assert';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { PipelineAckProto } from '@rfs/protocol/messages';
 import { PipelineAckProto as PipelineAckCodec, Status } from '@rfs/protocol/messages';
-import type { ConnectionLost, DataConnection, Packet } from '@rfs/protocol/transfer';
-import { HEARTBEAT_SEQNO, makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import {
+  type ConnectionLost,
+  type DataConnection,
+  HEARTBEAT_SEQNO,
+  makeAck,
+  type Packet,
+  writeDelimitedMessage,
+} from '@rfs/protocol/transfer';
 import { ABANDONED, type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk } from '../../store/index.js';
 import type { ClientTrafficShare } from '../fair-share.js';
 import type { DownstreamDatanode, DownstreamListener } from './downstream.js';

@@ -6,8 +6,7 @@ import {
   OpWriteBlockProto,
   PipelineAckProto,
 } from '@rfs/protocol/messages';
-import type { ConnectionLost, DataConnection, Packet } from '@rfs/protocol/transfer';
-import { HEARTBEAT_SEQNO, Op } from '@rfs/protocol/transfer';
+import { type ConnectionLost, type DataConnection, HEARTBEAT_SEQNO, Op, type Packet } from '@rfs/protocol/transfer';
 import { connectToPeer } from '../handshake.js';
 import type { DataTransferDeps } from '../service.js';
 import type { DownstreamPacketLatency } from './peer-latencies.js';

@@ -1,5 +1,9 @@
-import type { SocketHandler, TransferNetwork, TransferSocket } from '@rfs/protocol/transfer';
-import { tcpTransferNetwork } from '@rfs/protocol/transfer';
+import {
+  type SocketHandler,
+  type TransferNetwork,
+  type TransferSocket,
+  tcpTransferNetwork,
+} from '@rfs/protocol/transfer';
 
 /**
  * The network of a datanode that can hang like a stopped process. The system still accepts connections and some bytes

@@ -6,8 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { ByteWriter } from '@rfs/base/bytes';
 import type { BlockId } from '@rfs/base/ids';
 import { BlockOpResponseProto, PipelineAckProto, Status } from '@rfs/protocol/messages';
-import type { DataConnection } from '@rfs/protocol/transfer';
-import { ConnectionLost, makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
+import { ConnectionLost, type DataConnection, makeAck, writeDelimitedMessage } from '@rfs/protocol/transfer';
 import {
   readTestBlock,
   TestBlockWriter,

@@ -1,8 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { RingBuffer } from '@rfs/base/collections';
 import { type PipelineAckProto, Status } from '@rfs/protocol/messages';
-import type { Packet } from '@rfs/protocol/transfer';
-import { ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
+import { ackFlagsOf, makeAck, type Packet, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
 
 /** Hadoop's client sends 80 packets ahead of their acks. A sender that never waits must not fill the memory. */
 const MAX_UNACKNOWLEDGED = 20_000;

@@ -8,11 +8,12 @@ import {
   OpWriteBlockProto,
   OpWriteBlockProto_BlockConstructionStage as Stage,
 } from '@rfs/protocol/messages';
-import type { SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
 import {
   encodePacketBuffers,
   Op,
   ReceiveSegmentPool,
+  type SocketHandler,
+  type TransferSocket,
   tcpTransferNetwork,
   writeDataTransferOp,
 } from '@rfs/protocol/transfer';

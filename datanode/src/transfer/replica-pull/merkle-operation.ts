@@ -5,8 +5,7 @@ import {
   type RfsMerkleNodesProto,
   Status,
 } from '@rfs/protocol/messages';
-import type { DataConnection } from '@rfs/protocol/transfer';
-import { Op } from '@rfs/protocol/transfer';
+import { type DataConnection, Op } from '@rfs/protocol/transfer';
 import {
   checksumBytesForData,
   checksumBytesPerChunk,

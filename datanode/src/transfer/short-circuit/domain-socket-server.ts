@@ -7,8 +7,7 @@ import {
   ShortCircuitShmRequestProto,
   Status,
 } from '@rfs/protocol/messages';
-import type { SocketHandler } from '@rfs/protocol/transfer';
-import { DataConnection, type DataConnectionContext, Op } from '@rfs/protocol/transfer';
+import { DataConnection, type DataConnectionContext, Op, type SocketHandler } from '@rfs/protocol/transfer';
 import type { AdmittedConnections } from '../admitted-connections.js';
 import { requiredAccessForRead } from '../requested-access.js';
 import { readBlock } from '../sending/read-operation.js';

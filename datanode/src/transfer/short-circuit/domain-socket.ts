@@ -5,8 +5,7 @@ import { StartRefused } from '@rfs/base/failure';
 import { acceptInBatches, LISTEN_BACKLOG } from '@rfs/base/network';
 import { peerUserId, sendDescriptors } from '@rfs/base/system';
 import type { HandedOffConnection } from '@rfs/base/threads';
-import type { SocketHandler, TransferSocket } from '@rfs/protocol/transfer';
-import { ConnectionLost, NodeTransferSocket } from '@rfs/protocol/transfer';
+import { ConnectionLost, NodeTransferSocket, type SocketHandler, type TransferSocket } from '@rfs/protocol/transfer';
 
 /** A process on this machine that has connected to the UNIX domain socket. */
 export interface DomainSocketPeer {
