@@ -1,7 +1,6 @@
 import type { ClientOperationHeaderProto } from '@rfs/protocol/messages';
-import { parentSpanOfRequest, traceInfoOf } from '@rfs/protocol/transfer';
+import { type DataConnection, parentSpanOfRequest, traceInfoOf } from '@rfs/protocol/transfer';
 import type { DataTransferDeps } from './service.js';
-import type { DataConnection } from './wire/connection.js';
 
 interface TracedRequest {
   readonly header: ClientOperationHeaderProto;

@@ -6,12 +6,9 @@ import {
   OpWriteBlockProto,
   PipelineAckProto,
 } from '@rfs/protocol/messages';
-import { HEARTBEAT_SEQNO, Op } from '@rfs/protocol/transfer';
+import { type ConnectionLost, type DataConnection, HEARTBEAT_SEQNO, Op, type Packet } from '@rfs/protocol/transfer';
 import { connectToPeer } from '../handshake.js';
 import type { DataTransferDeps } from '../service.js';
-import type { DataConnection } from '../wire/connection.js';
-import type { ConnectionLost } from '../wire/connection-lost.js';
-import type { Packet } from '../wire/packet.js';
 import type { DownstreamPacketLatency } from './peer-latencies.js';
 
 /** The additional timeout for each downstream datanode (HdfsConstants.READ_TIMEOUT_EXTENSION). */
@@ -23,6 +20,11 @@ const UNSENT_FRACTION = 2 / 3;
  * reason (BlockReceiver).
  */
 const IDLE_FRACTION = 0.9;
+
+/** How long this datanode waits for the rest of the pipeline. Each datanode waits longer than the next one. */
+export function pipelineTimeoutMs({ settings }: DataTransferDeps, { targets }: OpWriteBlockProto): number {
+  return settings.readTimeoutMs + TIMEOUT_EXTENSION_MS * targets.length;
+}
 
 /** Gets the messages and events of the next datanode in a pipeline. */
 export interface DownstreamListener {
@@ -74,7 +76,7 @@ export class DownstreamDatanode {
   ): Promise<{ downstream: DownstreamDatanode; reply: BlockOpResponseProto | undefined }> {
     const target = request.targets[0] as DatanodeInfoProto;
     const { readTimeoutMs } = service.settings;
-    const timeoutMs = readTimeoutMs + TIMEOUT_EXTENSION_MS * request.targets.length;
+    const timeoutMs = pipelineTimeoutMs(service, request);
     const connecting = connectToPeer(service, target.id, request.header.baseHeader.token, timeoutMs);
     let unwatch!: () => void;
     const dropped = new Promise<never>((_, reject) => {

@@ -1,8 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { RingBuffer } from '@rfs/base/collections';
 import { type PipelineAckProto, Status } from '@rfs/protocol/messages';
-import { ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
-import type { Packet } from '../wire/packet.js';
+import { ackFlagsOf, makeAck, type Packet, statusOfAckFlag, UNKNOWN_SEQNO } from '@rfs/protocol/transfer';
 
 /** Hadoop's client sends 80 packets ahead of their acks. A sender that never waits must not fill the memory. */
 const MAX_UNACKNOWLEDGED = 20_000;
@@ -115,6 +114,11 @@ export class PacketResponder {
   /** Tells the client that this datanode restarts (BlockReceiver.sendOOB), unless the block is about to be complete. */
   announceRestart(): void {
     if (this.state === 'acknowledging') this.breakWith([], Status.OOB_RESTART);
+  }
+
+  /** True while a packet awaits its ack. */
+  get hasPackets(): boolean {
+    return this.entries.length > 0;
   }
 
   get isBroken(): boolean {
