@@ -91,7 +91,7 @@ class PinoLogger implements Logger {
  * process exits.
  */
 export function openLog(options: LogOptions): ProcessLog {
-  const { sink, clock } = options;
+  const { sink, clock, facts } = options;
   const destination = sink === undefined ? new AsyncAppender(openTarget(options.file), clock) : null;
   const write = sink ?? ((line: string) => destination?.write(line));
   // JSON escapes only some control characters. The others are escaped here.
@@ -106,7 +106,8 @@ export function openLog(options: LogOptions): ProcessLog {
       timestamp: () => `,"time":"${new Date(clock.nowMs()).toISOString()}"`,
       formatters: { level: (label) => ({ level: label }) },
       serializers: { error: pino.stdSerializers.err },
-      ...(options.facts === undefined ? {} : { mixin: options.facts }),
+      // pino adds the fields of the line to the object that it gets.
+      ...(facts && { mixin: () => ({ ...facts() }) }),
     },
     stream,
   );

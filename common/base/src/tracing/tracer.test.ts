@@ -86,4 +86,7 @@ test('log lines that are written for a traced call have the id of the trace', as
   logger.info('idle');
   const ids = lines.map((line) => (JSON.parse(line) as { trace_id?: string }).trace_id);
   assert.deepEqual(ids, [span.traceId, undefined]);
+  logger.info('first', { path: '/a' });
+  logger.info('second');
+  assert.doesNotMatch(lines.at(-1)!, /path/);
 });
