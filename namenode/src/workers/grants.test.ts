@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GetFileInfoResponseProto } from '@rfs/protocol/messages';
-import type { CallContext } from '@rfs/protocol/service';
 import { CommandKind, LogCommandEncoder } from '../namespace/index.js';
 import { type TestGroupNamenode, TestNamenodeGroup } from '../node/group.fixture.js';
 import { NamenodeWorker } from './namenode-worker.fixture.js';
+import type { WorkerCallContext } from './worker-reads.js';
 
 function mkdir(node: TestGroupNamenode, src: string, perm = 0o755): void {
   assert.equal(node.call('mkdirs', { src, masked: { perm }, createParent: true }, { user: 'root' }).refusal, undefined);
 }
 
 /** The outcome of a getFileInfo on the worker. */
-function stat(threads: NamenodeWorker, src: string, context: Partial<CallContext> = {}): () => string {
+function stat(threads: NamenodeWorker, src: string, context: Partial<WorkerCallContext> = {}): () => string {
   const result = threads.call('getFileInfo', { src }, context);
   return () => {
     threads.exchangeMessages();
@@ -80,6 +80,25 @@ test("a user's rate limit applies to the reads of workers", () => {
   assert.ok(served() < 15, `${served()} reads at once`);
   group.clock.advance(1000);
   assert.ok(served() >= 10 && served() < 25, `${served()} reads after a second`);
+});
+
+test('granted reads are relayed if they would block the worker, or if their client reads no responses', () => {
+  const threads = new NamenodeWorker(new TestNamenodeGroup().node(1));
+  assert.equal(stat(threads, '/')(), 'found');
+  let resume = (): void => undefined;
+  const holdWhileUnread = (later: () => void): boolean => {
+    resume = later;
+    return true;
+  };
+  const unread = stat(threads, '/', { holdWhileUnread });
+  assert.equal(unread(), 'waiting');
+  resume();
+  assert.equal(unread(), 'relayed');
+
+  threads.readMs = 20;
+  const outcomes = Array.from({ length: 5 }, () => stat(threads, '/')).map((read) => read());
+  assert.deepEqual(outcomes, ['found', 'found', 'found', 'relayed', 'relayed']);
+  assert.equal(stat(threads, '/')(), 'found');
 });
 
 test('a worker that is far behind gets no more rows, and starts over when it has caught up', () => {

@@ -3,10 +3,13 @@ import { type CallContext, NO_STATE_ID } from '@rfs/protocol/service';
 import type { TestCallResponse, TestGroupNamenode } from '../node/group.fixture.js';
 import type { WorkerMethod } from './records.js';
 import { type TestThread, TestWorker } from './worker.fixture.js';
+import type { WorkerCallContext } from './worker-reads.js';
 
 /** A worker of a `TestGroupNamenode`. Its messages wait until the test exchanges them. */
 export class NamenodeWorker {
   readonly worker: TestWorker;
+  /** The time that each successful read takes. */
+  readMs = 0;
   private readonly node: TestGroupNamenode;
   private readonly events: (() => void)[] = [];
   private durable: StoreSnapshot;
@@ -45,7 +48,7 @@ export class NamenodeWorker {
   }
 
   /** The result is filled in when the call has an outcome. */
-  call(method: WorkerMethod, request: unknown, given: Partial<CallContext> = {}) {
+  call(method: WorkerMethod, request: unknown, given: Partial<WorkerCallContext> = {}) {
     const result: TestCallResponse<unknown> & { isRelayed?: true } = {};
     const context: CallContext = {
       ...{ user: 'alice', realUser: undefined, authMethod: 'SIMPLE', clientAddress: '10.0.0.9' },
@@ -57,7 +60,10 @@ export class NamenodeWorker {
       request,
       context,
       {
-        reply: (response, stateId) => Object.assign(result, { response, stateId }),
+        reply: (response, stateId) => {
+          if (this.readMs > 0) this.node.cluster.clock.advance(this.readMs);
+          Object.assign(result, { response, stateId });
+        },
         fail: (refusal, stateId) => Object.assign(result, { refusal, stateId }),
       },
       () => Object.assign(result, { isRelayed: true }),

@@ -52,7 +52,7 @@ export interface WorkerReadsDeps extends WorkerNamespaceDeps {
   readonly auditsDecisions: boolean;
 }
 
-export interface WorkerCallContext extends CallContext {
+export interface WorkerCallContext extends CallContext, Pick<ReplySink<unknown>, 'holdWhileUnread'> {
   /** Identifies the call's connection at the main thread. */
   readonly relayId: number;
 }
@@ -233,7 +233,11 @@ export class WorkerReads {
       query,
       query.blocks.map(() => readBlockReplicas(reader)),
     );
-    this.serveMetered(method, request, context, sink);
+    // Thousands of grants can arrive at once. The main thread limits the time and the memory for those that do not fit here.
+    const relay = (): void => sink.fail(RELAY_TO_MAIN_THREAD);
+    if (this.queue.isOverrun || context.isGone?.() === true) relay();
+    else if ((context as WorkerCallContext).holdWhileUnread?.(relay) !== true)
+      this.serveMetered(method, request, context, sink);
   }
 
   private readonly serve: ServeCall = (method, request, context, sink) => {

@@ -22,6 +22,8 @@ const SHARED_FOR_MS = 10_000;
 const QUANTUM_MS = 0.1;
 /** A call that is in flight for this long is waiting for something other than the CPU, such as a datanode. */
 const RESERVATION_MS = 50;
+/** The most time in one iteration for calls that have begun earlier. Their estimated cost may be far too low. */
+const OVERRUN_MS = 50;
 /**
  * The maximum debt that a user carries when they begin to wait. A pause of the whole process is charged to the user
  * being served, and would otherwise delay that user for as long again.
@@ -106,6 +108,11 @@ export class FairCallQueue {
 
   get settings(): CallQueueSettings {
     return this.scheduler.settings;
+  }
+
+  /** True if `metered` steps have taken so long in this iteration that further ones would starve other users. */
+  get isOverrun(): boolean {
+    return this.iterationMs > OVERRUN_MS;
   }
 
   /** The users who have called recently. */
