@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { assert } from '@rfs/base/assert';
 import { type Address, datanodeOptions as options } from '@rfs/base/config';
 import { BandwidthThrottler } from '@rfs/base/env';
+import { type SlowOperation, SlowOperationLog } from '@rfs/base/slow-operations';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
 import {
@@ -70,6 +71,7 @@ export class DataLayer {
   /** The write latencies of other datanodes. */
   readonly peers: PeerLatencies;
   readonly cache: ReplicaCache;
+  readonly slowTransfers: SlowOperationLog;
   /** Null until the handshake with a namenode has identified the block pool. */
   pool: BlockPool | null = null;
   /** Set by `listen`. */
@@ -90,6 +92,7 @@ export class DataLayer {
     const { clock } = env;
     this.base = base;
     this.disks = disks;
+    this.slowTransfers = new SlowOperationLog(clock, env.log);
     this.peers = new PeerLatencies(config.live(slowPeerLimits));
     this.balancing = new BandwidthThrottler(clock, config.get(options.balanceBandwidth));
     this.shared = {
@@ -215,6 +218,7 @@ export class DataLayer {
       peers: this.peers,
       isPeer: (host: string, port: number) => datanodes.has(host, port),
       refused: access.refused,
+      slow: (transfer: SlowOperation) => this.slowTransfers.record(transfer),
     };
     return env.platform.startWorkers({
       ...{ count, config, clock, log, metrics },

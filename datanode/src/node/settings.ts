@@ -62,6 +62,7 @@ export function transferSettings(config: Config): TransferSettings {
     keepaliveMs: config.get(options.socketKeepaliveMs),
     maxConnections: config.get(options.maximumTransfers),
     maxMoves: config.get(options.concurrentMoves),
+    slowIoMs: config.get(options.slowIoThresholdMs),
     syncOnClose: config.get(options.syncOnClose),
     readaheadBytes: config.get(options.readaheadBytes),
     dropsBehindReads: config.get(options.dropBehindReads),

@@ -33,7 +33,7 @@ export {
 } from './disk/meta-header.js';
 export { isOutOfSpace } from './disk/resource-exhaustion.js';
 export type { DiskSharedMemory } from './disk/scheduler/disk-state.js';
-export type { DiskTimeouts } from './disk/scheduler/io-scheduler.js';
+export type { DiskLatencyTotals, DiskTimeouts } from './disk/scheduler/io-scheduler.js';
 export { type IoClass, SEEK_EQUIVALENT_BYTES } from './disk/scheduler/policy.js';
 export {
   CLOSE,

@@ -1,4 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
+import { Step, type StepTimer } from '@rfs/base/slow-operations';
 import type { Block } from './block.js';
 import { readLastChunk } from './content/last-chunk.js';
 import type { FileSystem } from './disk/file-system.js';
@@ -27,6 +28,8 @@ export interface ReadableReplica extends ReplicaFiles {
    */
   lastChunk(endBytes: number): Promise<LastChunk | null>;
   readonly view: SerializableReplicaView;
+  /** The path of the data file when it was opened. */
+  readonly path: string;
   /** The number of bytes that a block recovery cannot change. A recovery may truncate and rewrite later bytes. */
   readonly steadyBytes: number;
   readonly endBytes: number;
@@ -68,12 +71,15 @@ export class ReplicaReaderFactory {
    * Opens the replica of a block. Throws like `readableReplicaView`, and the disk's error, which is reported first.
    * @param untilBytes how many bytes must be on disk; if there are fewer, this waits for them
    * @param afresh true to bypass the cache of open files
+   * @param timer is left in the step `disk`
    */
-  async open(block: Block, untilBytes: number, afresh = false): Promise<ReadableReplica> {
+  async open(block: Block, untilBytes: number, afresh = false, timer?: StepTimer): Promise<ReadableReplica> {
     for (let attempt = 1; ; attempt++) {
       const known = attempt === 1 ? this.knownLocation(block) : undefined;
+      if (known === undefined) timer?.enter(Step.mainThread);
       const location = known ?? (await this.locator.locate({ block, untilBytes, settled: attempt > 1 }));
       this.finalized.learn(location);
+      timer?.enter(Step.disk);
       try {
         return await this.openAt(location, afresh);
       } catch (error) {
@@ -106,6 +112,7 @@ export class ReplicaReaderFactory {
       meta,
       format,
       view,
+      path: location.paths.data,
       steadyBytes: view.visibleBytes ?? 0,
       endBytes: view.onDiskBytes,
       lastChunk: async (endBytes) =>

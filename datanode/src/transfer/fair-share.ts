@@ -103,6 +103,8 @@ export class FairShareScheduler {
 export class ClientTrafficShare {
   readonly client: string;
   transfers = 0;
+  /** True if the latest pause is for a bandwidth limit, and not for the turn of other clients. */
+  isLimited = false;
   private readonly all: FairShareScheduler;
   private readonly traffic: Traffic;
   private readonly onUnused: () => void;
@@ -145,6 +147,7 @@ export class ClientTrafficShare {
     this.sliceBytes += bytes;
     if (delayMs === 0 && this.sliceBytes <= (open.size > 1 ? SHARED_SLICE_BYTES : SOLO_SLICE_BYTES)) return true;
     this.isPaused = true;
+    this.isLimited = delayMs > 0;
     const next = (): void => {
       this.sliceBytes = bytes;
       // The share is still paused, so a transfer that immediately requests more queues behind the waiting ones.

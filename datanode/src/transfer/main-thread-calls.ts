@@ -1,5 +1,7 @@
 /** The calls from a worker to the main thread. None of them is made per packet. */
+
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import type { SlowOperation } from '@rfs/base/slow-operations';
 import type { DatanodeInfoProto, ShortCircuitShmIdProto, ShortCircuitShmSlotProto } from '@rfs/protocol/messages';
 import type {
   Block,
@@ -55,14 +57,16 @@ export interface OpenForWriteResult {
   readonly isNew: boolean;
   readonly progress: BigInt64Array;
   readonly directory: string;
+  /** How long the store took to open the replica, in ms. */
+  readonly tookMs: number;
 }
 
 /** Calls about replicas being written. The worker assigns each `write` id and never reuses it. */
 export interface MainThreadWriteCalls {
   /** @param user for whom space is reserved */
   openWrite(write: number, request: OpenForWriteRequest, user: string | undefined): Promise<OpenForWriteResult>;
-  /** Ends a write, after which the worker no longer uses the files. See the store's `endWrite`. */
-  endWrite(write: number, outcome: WriteOutcome): Promise<void>;
+  /** Ends a write, after which the worker no longer uses the files. Resolves to the time of the store's `endWrite` in ms. */
+  endWrite(write: number, outcome: WriteOutcome): Promise<number>;
   /** Reports a disk error during a write. */
   writeFailed(write: number, error: Error): void;
 }
@@ -92,6 +96,8 @@ export interface MainThreadPeerCalls {
   reportRemoteBad(block: Block, holder: DatanodeInfoProto): void;
   /** Records how long another datanode took to receive a block. */
   forwarded(peerName: string, packets: number, waitedMs: number): void;
+  /** Logs and records a slow transfer. */
+  slow(transfer: SlowOperation): void;
   refused: AccessRefusalListener;
 }
 

@@ -8,6 +8,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { silentLogger as log } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { systemNetwork } from '@rfs/base/network';
+import type { SlowOperation } from '@rfs/base/slow-operations';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
@@ -89,11 +90,13 @@ export class TransferTestDatanode {
     dropsBehindReads: false,
     dropsBehindWrites: false,
     syncOnClose: false,
+    slowIoMs: 300,
     pinning: true,
     useHostname: false,
   };
   /** The causes for which requests were refused. */
   readonly refusals: string[] = [];
+  readonly slowTransfers: SlowOperation[] = [];
   readonly uuid: string;
   /** The main thread's side, and the worker's. */
   pool!: MainThreadServices;
@@ -200,6 +203,7 @@ export class TransferTestDatanode {
       writers: { isWriter: async () => true, watch: () => undefined },
       isPeer: async (_host: string, port: number) => !node.foreignPorts.has(port),
       refused: (cause: string) => node.refusals.push(cause),
+      slow: (transfer: SlowOperation) => node.slowTransfers.push(transfer),
     };
     channel.serve(createMainThreadHandlers(deps, thread));
     node.worker = new DataWorker({

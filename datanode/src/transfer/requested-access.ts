@@ -12,6 +12,7 @@ import { ACCESS_MODE_BY_OPERATION, type BlockAccessRequest, type BlockOperation 
 
 /** What a request wants to do, and the token that must allow it (the calls of DataXceiver.checkAccess). */
 export interface RequestedAccess extends BlockAccessRequest {
+  readonly block: BaseHeaderProto['block'];
   readonly token: TokenProto | undefined;
   /** For a write: another datanode precedes this one in the pipeline. */
   readonly hasUpstream?: boolean;

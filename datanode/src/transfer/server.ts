@@ -2,6 +2,7 @@ import type { Codec } from '@rfs/base/bytes';
 import { FairWorkQueue } from '@rfs/base/collections';
 import { acceptedConnections, FairConnectionLimit } from '@rfs/base/connections';
 import { FailureError } from '@rfs/base/failure';
+import { isId } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
 import {
   BlockOpResponseProto,
@@ -19,11 +20,13 @@ import {
 } from '@rfs/protocol/messages';
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import { ConnectionLost, DataConnection, Op, type SocketHandler, type TransferSocket } from '@rfs/protocol/transfer';
+import { formatBlock } from '../store/index.js';
 import type { AdmittedConnections } from './admitted-connections.js';
 import { DECODING_LIMITS, serveBlockGroupChecksum } from './block-groups/group-checksum.js';
 import { recordTransferRequest } from './counters.js';
 import { acceptSaslHandshake } from './handshake.js';
 import { replaceBlock, transferBlock } from './move-operation.js';
+import { blockFromProto } from './proto-conversions.js';
 import { writeBlock } from './receiving/write-operation.js';
 import { sendMerkleNodes } from './replica-pull/merkle-operation.js';
 import {
@@ -65,6 +68,8 @@ export class TransferServer {
   private readonly admissions: AdmittedConnections;
   /** The connections that have sent an allowed request. */
   private readonly admitted = new WeakSet<DataConnection>();
+  /** The request that each connection is serving, for the log line of a failure. */
+  private readonly serving = new WeakMap<DataConnection, RequestedAccess>();
   private readonly unfinished = new FairConnectionLimit(MAX_UNFINISHED_REQUESTS, 'oldest');
   private readonly decodings = new FairWorkQueue(DECODING_LIMITS);
   private closed = false;
@@ -124,6 +129,7 @@ export class TransferServer {
         const beganMs = this.context.clock.monotonicMs();
         try {
           await this.request(service, connection, op);
+          this.serving.delete(connection);
           recordTransferRequest(service, op, isLocal, this.context.clock.monotonicMs() - beganMs);
         } catch (error) {
           if (error instanceof ConnectionLost) service.counters.add('networkErrors', 1);
@@ -146,6 +152,7 @@ export class TransferServer {
     const read = async <T>(codec: Codec<T>, accessOf: (request: T) => RequestedAccess): Promise<T> => {
       const request = await this.receive(connection, codec);
       const requested = accessOf(request);
+      this.serving.set(connection, requested);
       if (this.access.needsTokens) this.authorize(service, connection, requested);
       if (!this.admitted.has(connection)) await this.admit(connection, requested);
       return request;
@@ -249,7 +256,10 @@ export class TransferServer {
     if (this.closed || service === null) return;
     const client = `${connection.remoteAddress}:${connection.remotePort}`;
     // A refusal is a normal response, so its stack trace is not needed.
-    const facts = { client, error: error instanceof FailureError ? error.message : error };
+    const reason = error instanceof FailureError ? error.message : error;
+    const requested = this.serving.get(connection)?.block;
+    const block = requested && isId(requested.blockId) ? formatBlock(blockFromProto(requested)) : undefined;
+    const facts = { client, block, error: reason };
     if (error instanceof ConnectionLost) service.log.debug('a transfer ended early', facts);
     else service.log.info('a block transfer failed', facts);
   }

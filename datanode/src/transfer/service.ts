@@ -4,7 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import type { ThreadChannel } from '@rfs/base/threads';
 import type { Tracer } from '@rfs/base/tracing';
 import type { DataConnectionContext } from '@rfs/protocol/transfer';
-import type { FileSystem, ReplicaReaderFactory } from '../store/index.js';
+import type { DiskSet, FileSystem, ReplicaReaderFactory } from '../store/index.js';
 import type { BlockAccessControl } from './access.js';
 import type { RemoteBlockReaders } from './block-groups/remote-internal-blocks.js';
 import type { TransferCounters, TransferLatencies } from './counters.js';
@@ -20,6 +20,8 @@ export interface TransferSettings {
   readonly writeTimeoutMs: number;
   /** How long a connection may be idle between two requests. */
   readonly keepaliveMs: number;
+  /** dfs.datanode.slow.io.warning.threshold.ms. See `TransferTimer`. */
+  readonly slowIoMs: number;
   readonly maxConnections: number;
   readonly maxMoves: number;
   readonly syncOnClose: boolean;
@@ -41,6 +43,7 @@ export interface DataTransferDeps {
   readonly writes: ActiveReplicaWrites;
   readonly successors: SilentSuccessorMonitor;
   readonly files: Pick<FileSystem, 'endOfIteration'>;
+  readonly disks: Pick<DiskSet, 'latencyTotalsOf'>;
   readonly access: BlockAccessControl;
   readonly context: DataConnectionContext;
   readonly clock: Clock;

@@ -211,6 +211,7 @@ export class DataWorker {
       ...{ poolId, datanodeUuid, dataPort, main, files, readers, access, context, clock },
       ...{ log, tracer, settings, counters, latencies },
       writes: this.writes,
+      disks: options.diskSet,
       successors: new SilentSuccessorMonitor(clock, log),
       balancing: this.throttleOf(shared.balancing),
       shares: new FairShareScheduler(clock, context.network, options.bandwidths, shared.traffic),

@@ -5,7 +5,7 @@ import { createReplicaCallHandlers } from './replica-calls.js';
 import type { WorkerHandle } from './task-dispatcher.js';
 import { createWriteCallHandlers, type ReplicaWriterWatcher } from './write-calls.js';
 
-export interface MainThreadHandlerDeps extends Pick<MainThreadPeerCalls, 'isPeer' | 'refused'> {
+export interface MainThreadHandlerDeps extends Pick<MainThreadPeerCalls, 'isPeer' | 'refused' | 'slow'> {
   /** Workers make calls about replicas only after the block pool is known. */
   readonly pool: () => MainThreadServices;
   readonly limits: ConnectionLimits;
@@ -17,7 +17,7 @@ export interface MainThreadHandlerDeps extends Pick<MainThreadPeerCalls, 'isPeer
  * Creates the main thread's handlers for one worker. All resources that the worker holds are released when it exits.
  */
 export function createMainThreadHandlers(
-  { pool, limits, peers, writers, isPeer, refused }: MainThreadHandlerDeps,
+  { pool, limits, peers, writers, isPeer, refused, slow }: MainThreadHandlerDeps,
   worker: WorkerHandle,
 ): MainThreadCalls {
   return {
@@ -27,6 +27,7 @@ export function createMainThreadHandlers(
     isPeer,
     isWriter: (block, user) => writers.isWriter(block, user),
     refused,
+    slow,
     reportRemoteBad: (block, holder) => pool().reportRemoteBad(block, holder),
     forwarded: (peer, packets, waitedMs) => peers.record(peer, { packets, waitedMs }, pool().clock.monotonicMs()),
   };

@@ -34,7 +34,7 @@ export function createWriteCallHandlers(
 ): MainThreadWriteCalls {
   const writes = new Map<number, RemoteWrite>();
   let hasExited = false;
-  const endWriteOf = (write: number, outcome: WriteOutcome): Promise<void> => {
+  const endWriteOf = (write: number, outcome: WriteOutcome): Promise<number> => {
     const ended = writes.get(write)!.endWrite(outcome);
     writes.delete(write);
     return ended;
@@ -46,7 +46,8 @@ export function createWriteCallHandlers(
   return {
     async openWrite(write, request, user) {
       const owner = new RemoteWrite(pool(), user, () => worker.channel.notify('stopWrite', write));
-      const { store } = pool();
+      const { store, clock } = pool();
+      const beganMs = clock.monotonicMs();
       const opening = open(store, request, owner);
       const { replica, files } = await store.unlessStalled(request.block.blockId, opening).catch((error) => {
         // No worker will return a replica that is opened after a stall. Disk errors are reported to the store.
@@ -58,7 +59,15 @@ export function createWriteCallHandlers(
       if (hasExited) await endWriteOf(write, ABANDONED);
       const { data, meta } = files;
       const directory = replica.volume.directories.rbw;
-      return { ...files, data: data.descriptor, meta: meta.descriptor, progress: replica.progress.cells, directory };
+      const tookMs = clock.monotonicMs() - beganMs;
+      return {
+        ...files,
+        data: data.descriptor,
+        meta: meta.descriptor,
+        progress: replica.progress.cells,
+        directory,
+        tookMs,
+      };
     },
     endWrite: endWriteOf,
     writeFailed: (write, error) => writes.get(write)?.diskFailed(error),
@@ -114,12 +123,13 @@ class RemoteWrite implements ReplicaWriteClient {
     this.service.store.diskError(this.open.replica.volume, error);
   }
 
-  endWrite(outcome: WriteOutcome): Promise<void> {
-    const { store, verified } = this.service;
+  endWrite(outcome: WriteOutcome): Promise<number> {
+    const { store, verified, clock } = this.service;
+    const beganMs = clock.monotonicMs();
     const { blockId, generationStamp, onDiskBytes: lengthBytes, volume } = this.open.replica;
     const ending = endWrite(this.open, outcome, ({ confirms, digest }) => {
       if (confirms) verified({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest!);
     });
-    return store.unlessStalled(blockId, ending.finally(this.markEnded));
+    return store.unlessStalled(blockId, ending.finally(this.markEnded)).then(() => clock.monotonicMs() - beganMs);
   }
 }

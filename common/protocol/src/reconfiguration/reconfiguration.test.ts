@@ -46,7 +46,7 @@ test('the status says why a changed setting is not used, but is silent about tho
   const { config, reconfigure } = setUp();
   const changes = await reconfigure({
     'dfs.block.invalidate.limit': '5',
-    'dfs.datanode.slow.io.warning.threshold.ms': '5',
+    'dfs.datanode.max.disks.to.report': '6',
     'dfs.datanode.synconclos': 'true',
     'dfs.datanode.synconclose': 'true',
     'fs.du.interval': '5',

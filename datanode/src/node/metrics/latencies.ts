@@ -24,12 +24,22 @@ export function declareLatencyHistograms(metrics: Metrics): OperationLatencies {
   };
 }
 
-/** Records the latencies of writes and syncs that a disk's scheduler reports in ms. */
+/** Records the latencies of reads, writes and syncs that a disk's scheduler reports in ms, in total and for each volume. */
 export function diskLatencyObserver(
   histograms: OperationLatencies['disks'],
-): (ioClass: IoClass, latencyMs: number) => void {
-  return (ioClass, latencyMs) => {
-    if (ioClass === 'write' || ioClass === 'sync') histograms[ioClass].observe(latencyMs / 1000);
+  metrics: Metrics,
+): (ioClass: IoClass, latencyMs: number, directory: string) => void {
+  const declare = (name: string, what: string) =>
+    metrics.histograms(name, `Latency of the ${what} of a volume, including its queue`, 'volume', LATENCY_BUCKETS);
+  const byVolume = {
+    read: declare('rfs_datanode_volume_read_seconds', 'uncached reads'),
+    write: declare('rfs_datanode_volume_write_seconds', 'writes'),
+    sync: declare('rfs_datanode_volume_sync_seconds', 'syncs'),
+  };
+  return (ioClass, latencyMs, directory) => {
+    if (ioClass !== 'read' && ioClass !== 'write' && ioClass !== 'sync') return;
+    byVolume[ioClass].of(directory).observe(latencyMs / 1000);
+    if (ioClass !== 'read') histograms[ioClass].observe(latencyMs / 1000);
   };
 }
 

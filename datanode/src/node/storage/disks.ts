@@ -29,7 +29,13 @@ export function diskStallLogger(log: Logger): (directory: string) => void {
 }
 
 /** Locks the data directories. Their replicas are read later, when the block pool is known. */
-export async function openDisks({ config, env, storageLifecycle, latencies }: DatanodeBaseServices): Promise<Disks> {
+export async function openDisks({
+  config,
+  env,
+  storageLifecycle,
+  latencies,
+  metrics,
+}: DatanodeBaseServices): Promise<Disks> {
   const { clock, random, log, threads } = env;
 
   const diskSet = new DiskSet({
@@ -40,7 +46,7 @@ export async function openDisks({ config, env, storageLifecycle, latencies }: Da
     threads,
     workers: workerCount(config),
     thread: 0,
-    onLatency: diskLatencyObserver(latencies.disks),
+    onLatency: diskLatencyObserver(latencies.disks, metrics),
   });
   for (const { path } of config.get(options.dataDirs)) diskSet.add(path);
   env.mayHang(() => diskSet.isStuck);

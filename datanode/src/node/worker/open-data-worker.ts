@@ -15,7 +15,7 @@ interface DataWorkerEnv extends ThreadPlatform, Pick<DatanodeEnv, 'clock' | 'tra
 
 /** Builds the data path of one worker thread. It is closed with the lifecycle of `context`. */
 export async function openDataWorker(
-  context: Omit<DatanodeWorkerContext, 'metrics' | 'addLogFacts' | 'parkIfStopping'>,
+  context: Omit<DatanodeWorkerContext, 'addLogFacts' | 'parkIfStopping'>,
   { clock, tracer, network, transferNetwork, diskCalls }: DataWorkerEnv,
 ): Promise<DataWorker> {
   const { config, log, lifecycle, main, data, count: workers } = context;
@@ -26,7 +26,7 @@ export async function openDataWorker(
     ...diskSettings(config),
     ...diskCalls,
     onStall: diskStallLogger(log),
-    onLatency: diskLatencyObserver(latencies.disks),
+    onLatency: diskLatencyObserver(latencies.disks, context.metrics),
   });
   diskSet.serve();
   const worker = new DataWorker({

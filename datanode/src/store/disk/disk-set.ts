@@ -6,7 +6,7 @@ import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from './file-sy
 import { createLocalFileSystem } from './local-file-system.js';
 import { portableSystemCalls } from './portable-calls.js';
 import { type DiskSharedMemory, newDiskSharedMemory } from './scheduler/disk-state.js';
-import { IoScheduler, type IoSchedulerOptions } from './scheduler/io-scheduler.js';
+import { type DiskLatencyTotals, IoScheduler, type IoSchedulerOptions } from './scheduler/io-scheduler.js';
 import type { IoClass } from './scheduler/policy.js';
 import type { SystemCalls } from './system-calls.js';
 
@@ -93,6 +93,11 @@ export class DiskSet {
   /** The recent service time of a class on the disk of `path`, in ms per seek or MiB. Undefined without enough requests. */
   averageServiceMs(path: string, ioClass: IoClass): number | undefined {
     return this.diskOf(path).scheduler.state.averageServiceMs(ioClass, this.options.clock.monotonicMs());
+  }
+
+  /** The totals of the disk of `path`. It is the same object each time. */
+  latencyTotalsOf(path: string): DiskLatencyTotals {
+    return this.diskOf(path).scheduler.totals;
   }
 
   /** True if a request to the disk of `path` has been running for about a second or longer. */

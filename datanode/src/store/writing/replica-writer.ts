@@ -18,6 +18,8 @@ const LARGE_PAGE_BYTES = 256 * 1024;
 export interface ReplicaWriteListener {
   /** The client to which the disk writes are attributed. The default is that of the files. */
   readonly client?: string | undefined;
+  /** Called when a batch begins. */
+  batchStarted?(): void;
   /** Called when all data below `lengthBytes` is on disk, or when a sync has completed. */
   written(lengthBytes: number): void;
   /** Called when a write has failed. Nothing more is written. */
@@ -134,6 +136,12 @@ export class ReplicaWriter {
     return this.syncedBytes > 0 || this.syncsWanted > 0;
   }
 
+  /** What the running batch does. A batch that includes a sync counts as one. */
+  get activity(): 'idle' | 'writing' | 'syncing' {
+    if (!this.running) return 'idle';
+    return this.syncsWanted > this.synced ? 'syncing' : 'writing';
+  }
+
   get syncsDone(): number {
     return this.synced;
   }
@@ -179,6 +187,7 @@ export class ReplicaWriter {
     const isDue = this.keepsPartialPage ? this.dueBytes > buffer.startBytes : !buffer.isEmpty;
     if (!isDue && this.syncsWanted === this.synced) return;
     this.running = true;
+    this.listener.batchStarted?.();
     this.files.endOfIteration(this.writeBatch);
   }
 

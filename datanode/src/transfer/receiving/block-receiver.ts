@@ -1,5 +1,6 @@
 import { assert } from '@rfs/base/assert';
 import { ByteWriter } from '@rfs/base/bytes';
+import { Step } from '@rfs/base/slow-operations';
 import type { PipelineAckProto } from '@rfs/protocol/messages';
 import { PipelineAckProto as PipelineAckCodec, Status } from '@rfs/protocol/messages';
 import {
@@ -12,6 +13,7 @@ import {
 } from '@rfs/protocol/transfer';
 import { ABANDONED, type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk } from '../../store/index.js';
 import type { ClientTrafficShare } from '../fair-share.js';
+import type { TransferTimer } from '../transfer-timer.js';
 import type { DownstreamDatanode, DownstreamListener } from './downstream.js';
 import { type HeartbeatAckSource, HeartbeatAcks } from './heartbeat-acks.js';
 import { PacketResponder, type PacketResponderListener } from './packet-responder.js';
@@ -67,7 +69,8 @@ interface ReceiverOptions {
   /** Applies only to a client's pipeline, because the store syncs every copy. */
   readonly syncOnClose: boolean;
   /** The client's bandwidth share. When `take` returns false, reading pauses until its `resume` callback is called. */
-  readonly share: Pick<ClientTrafficShare, 'client' | 'take'>;
+  readonly share: Pick<ClientTrafficShare, 'client' | 'take'> & { readonly isLimited?: boolean };
+  readonly timer?: TransferTimer;
   readonly wait: (delayMs: number, action: () => void) => void;
   /** Called when data does not match its checksums. */
   readonly onCorruption?: () => void;
@@ -83,6 +86,7 @@ export class BlockReceiver
 {
   readonly user: string | undefined;
   readonly client: string;
+  readonly timer: TransferTimer | undefined;
   private readonly options: ReceiverOptions;
   private readonly responder: PacketResponder;
   private readonly acks = new ByteWriter(512);
@@ -90,6 +94,8 @@ export class BlockReceiver
   private inPipeline: ReplicaInPipeline | null = null;
   private coalescer: SocketReadCoalescer | null = null;
   private ackedBytes = 0;
+  /** The packet whose ack ends the timer's interval; undefined if the next packet is to be chosen. */
+  private timedSeqno: number | undefined;
   /** True once a packet other than a heartbeat was acknowledged. */
   private hasAckedPacket = false;
   private state: ReceiverState = 'opening';
@@ -109,6 +115,7 @@ export class BlockReceiver
   constructor(options: ReceiverOptions, hasDownstream: boolean) {
     this.options = options;
     this.user = options.user;
+    this.timer = options.timer;
     this.client = options.share.client;
     this.responder = new PacketResponder(this, options.acks && hasDownstream);
     if (options.heartbeatsForMs !== undefined)
@@ -140,6 +147,8 @@ export class BlockReceiver
       return;
     }
     this.enter('receiving');
+    this.timer?.endInterval();
+    this.updateStep();
     const { source, isOnlyReplica } = this.options;
     const { writer } = this.replica;
     this.coalescer = new SocketReadCoalescer(source, source.context.network, writer, isOnlyReplica);
@@ -170,6 +179,10 @@ export class BlockReceiver
     this.flushAcks();
   }
 
+  batchStarted(): void {
+    this.updateStep();
+  }
+
   written(lengthBytes: number): void {
     this.responder.written(lengthBytes, this.replica.writer.syncsDone);
     this.flushAcks();
@@ -179,6 +192,7 @@ export class BlockReceiver
   downstreamAcks(acks: readonly PipelineAckProto[]): void {
     this.responder.onDownstreamAck(acks);
     this.flushAcks();
+    this.updateStep();
   }
 
   onDownstreamDrained(): void {
@@ -214,6 +228,10 @@ export class BlockReceiver
 
   sendAck(ack: PipelineAckProto): void {
     this.hasAckedPacket ||= ack.seqno >= 0;
+    if (ack.seqno === this.timedSeqno) {
+      this.timedSeqno = undefined;
+      this.timer?.endInterval();
+    }
     this.heartbeats?.packetAcknowledged();
     if (this.options.acks && !this.hasEnded) writeDelimitedMessage(this.acks, PipelineAckCodec, ack);
   }
@@ -236,6 +254,7 @@ export class BlockReceiver
   lastIsReady(): void {
     if (this.closing !== null) return;
     if (this.writerCheck !== undefined) return void this.writerCheck.then(() => this.lastIsReady());
+    this.timer?.enter(Step.disk);
     this.closing = this.replica.endWrite(this.options.plan, this.options.expectedDigest);
     this.closing.then(
       () => this.responder.lastIsFinalized(),
@@ -296,6 +315,7 @@ export class BlockReceiver
       if (source.inbound.buffered > 0) source.inbound.discard();
       this.coalescer!.stop();
     }
+    this.updateStep();
     if (source.waitingBytes > source.allowanceBytes) this.fail(new Error('the sender does not read its responses'));
   }
 
@@ -316,6 +336,7 @@ export class BlockReceiver
       this.written(writer.progress.onDiskBytes);
       return;
     }
+    this.timedSeqno ??= packet.seqno;
     this.downstream?.forward(packet);
     const isNew = packet.dataLength > 0 && this.write(packet, checksums);
     this.coalescer!.received(packet.dataLength, writer.lengthBytes - this.ackedBytes);
@@ -418,7 +439,20 @@ export class BlockReceiver
     return downstream === null || downstream.hasRoom(fraction);
   }
 
+  /** Tells the timer what the transfer waits for. If that is several things, the one that is nearest counts. */
+  private updateStep(): void {
+    const { timer, downstream, options } = this;
+    if (timer === undefined || this.closing !== null || this.inPipeline === null) return;
+    const { activity } = this.inPipeline.writer;
+    const awaitsAck = options.acks && downstream !== null && Number.isFinite(downstream.awaitedSinceMs);
+    if (this.flow === 'throttled' && options.share.isLimited === true) timer.enter(Step.bandwidthLimit);
+    else if (activity !== 'idle') timer.enter(activity === 'syncing' ? Step.sync : Step.disk);
+    else if (awaitsAck || downstream?.hasRoom(RESUME_FRACTION) === false) timer.enter(Step.nextDatanode);
+    else timer.enter(this.writerCheck === undefined ? Step.client : Step.leader);
+  }
+
   private resumeIfRoom(): void {
+    this.updateStep();
     if (this.flow !== 'backlogged' || this.hasEnded || !this.hasRoom(RESUME_FRACTION)) return;
     this.flow = 'reading';
     this.options.source.resume();

@@ -1,4 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
+import { Step } from '@rfs/base/slow-operations';
 import type { ThreadChannel } from '@rfs/base/threads';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import {
@@ -13,9 +14,12 @@ import {
   type WriteOutcome,
 } from '../../store/index.js';
 import type { MainThreadWriteCalls, OpenForWriteRequest } from '../main-thread-calls.js';
+import type { TransferTimer } from '../transfer-timer.js';
 
 /** The writer of a replica on a worker. It must call `endWrite` on the replica that it gets, also when it is stopped. */
 export interface PipelineReplicaWriter extends ActiveReplicaWriter, ReplicaWriteListener {
+  /** Gets the times for opening and closing the replica. */
+  readonly timer?: TransferTimer | undefined;
   /** Called with the opened replica. `stop` may be called earlier. */
   opened(replica: ReplicaInPipeline): void;
   /** Tells a client that this datanode restarts. */
@@ -46,10 +50,15 @@ export class ActiveReplicaWrites {
     const { main, diskSet, clients } = this;
     const write = ++this.lastWrite;
     clients.set(write, { blockId: request.block.blockId, client });
+    const { timer } = client;
+    timer?.enter(Step.mainThread);
     const grant = await main.call('openWrite', write, request, client.user).catch((error) => {
+      countStoreTime(timer);
       clients.delete(write);
       throw error;
     });
+    timer?.useDisk(diskSet.latencyTotalsOf(grant.directory));
+    countStoreTime(timer, grant.tookMs);
     const target = {
       ...grant,
       data: diskSet.borrow(grant.directory, grant.data, dropsBehind),
@@ -57,7 +66,16 @@ export class ActiveReplicaWrites {
       progress: new SharedReplicaLengths(grant.progress),
     };
     const replica = new ReplicaInPipeline(new ReplicaWriter(diskSet.files, target, client), target, {
-      endWrite: (outcome) => main.call('endWrite', write, outcome).finally(() => clients.delete(write)),
+      async endWrite(outcome) {
+        timer?.enter(Step.mainThread);
+        let storeMs: number | undefined;
+        try {
+          storeMs = await main.call('endWrite', write, outcome);
+        } finally {
+          countStoreTime(timer, storeMs);
+          clients.delete(write);
+        }
+      },
       failed: (error) => main.notify('writeFailed', write, error),
     });
     client.opened(replica);
@@ -74,6 +92,15 @@ export class ActiveReplicaWrites {
     for (const { blockId, client } of this.clients.values())
       if (!isStripedId(blockId)) client.announceRestart?.(isCertain);
   }
+}
+
+/**
+ * Ends a call to the main thread. The time in which the store worked on it counts for the disk.
+ * @param storeMs undefined after a failure, which takes long only if the disk has stalled
+ */
+function countStoreTime(timer: TransferTimer | undefined, storeMs = Number.POSITIVE_INFINITY): void {
+  timer?.enter(Step.client);
+  timer?.move(Step.mainThread, Step.disk, storeMs);
 }
 
 /** How a write is completed. The writer supplies the rest of {@link CompletedWrite}. */

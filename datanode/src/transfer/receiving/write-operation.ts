@@ -1,4 +1,5 @@
 import type { GenerationStamp } from '@rfs/base/ids';
+import { Step } from '@rfs/base/slow-operations';
 import {
   BlockOpResponseProto,
   type OpWriteBlockProto,
@@ -19,6 +20,7 @@ import {
   transferAddress,
 } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
+import { TransferTimer } from '../transfer-timer.js';
 import { BlockReceiver } from './block-receiver.js';
 import { DownstreamDatanode, pipelineTimeoutMs } from './downstream.js';
 import { acceptsHeartbeatAcks } from './heartbeat-acks.js';
@@ -70,6 +72,8 @@ export async function writeBlock(
     return;
   }
   const share = service.shares.join('write', fairShareClientIdOf(request.header));
+  const timer = new TransferTimer(service.clock, service.settings.slowIoMs);
+  const client = source.remoteAddress;
   const receiver = new BlockReceiver(
     {
       source,
@@ -87,6 +91,7 @@ export async function writeBlock(
       expectedDigest: request.rfsDigest,
       syncOnClose: acks && service.settings.syncOnClose,
       share,
+      timer,
       wait: (delayMs, action) => service.clock.setTimer(delayMs, action),
       onCorruption: () => blameSource(service, requested, request),
     },
@@ -100,6 +105,11 @@ export async function writeBlock(
     await service.writes
       .open({ kind: openingOf(request, block), block, storageType, format, pipeline, writer }, receiver, dropsBehind)
       .catch(refuse);
+    const [target] = request.targets;
+    if (target !== undefined) {
+      timer.peer = transferAddress(target);
+      timer.enter(Step.nextDatanode);
+    }
     const { downstream, failed } = await connectDownstream(service, source, request, acks);
     if (failed) {
       await receiver.stop();
@@ -114,6 +124,7 @@ export async function writeBlock(
   } finally {
     service.counters.add('writers', -1);
     share.leave();
+    timer.finish(service.main, 'writeBlock', client, request.header);
   }
 }
 

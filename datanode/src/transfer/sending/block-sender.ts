@@ -1,9 +1,11 @@
 import { minOf } from '@rfs/base/collections';
+import { Step } from '@rfs/base/slow-operations';
 import type { CachingStrategyProto } from '@rfs/protocol/messages';
 import type { DataConnection } from '@rfs/protocol/transfer';
 import { type ChecksumFormat, ChecksumType, type ReadableReplica } from '../../store/index.js';
 import type { ClientTrafficShare } from '../fair-share.js';
 import type { DataTransferDeps } from '../service.js';
+import type { TransferTimer } from '../transfer-timer.js';
 import { PacketBuffer } from './packet-buffer.js';
 import { Readahead } from './readahead.js';
 
@@ -56,6 +58,8 @@ export interface BlockSenderOptions {
   readonly strategy?: CachingStrategyProto | undefined;
   /** Resolves when this many bytes may be sent. */
   readonly throttle?: (bytes: number) => Promise<void>;
+  /** Must be in the step `client`. */
+  readonly timer?: TransferTimer;
 }
 
 /**
@@ -70,6 +74,7 @@ export class BlockSender {
   private readonly withChecksums: boolean;
   private readonly throttle: BlockSenderOptions['throttle'];
   private readonly readahead: Readahead;
+  private readonly timer: TransferTimer | undefined;
   /**
    * The scratch buffer for verifying data that is then sent with sendfile; null if sendfile must not be used. All
    * transfers share its memory, so that it stays in the CPU cache.
@@ -98,6 +103,7 @@ export class BlockSender {
     this.range = range;
     this.withChecksums = withChecksums;
     this.throttle = throttle;
+    this.timer = options.timer;
     this.readahead = new Readahead(service, replica, range, { client: share.client, strategy, connection });
     const many = service.counters.active > MANY_TRANSFERS;
     this.slotCount = many ? SLOTS_AMONG_MANY : SLOTS;
@@ -130,7 +136,11 @@ export class BlockSender {
     try {
       do {
         const slice = this.share.wait(Math.min(this.packetBytes, endBytes - startBytes - this.sentBytes));
-        if (slice !== undefined) await slice;
+        if (slice !== undefined) {
+          if (this.share.isLimited) this.timer?.enter(Step.bandwidthLimit);
+          await slice;
+          this.timer?.enter(Step.client);
+        }
         if (ahead.length === 0 && this.sendFromFile(before)) {
           // The socket buffer is full. More packets would only queue here and would have to be copied.
           if (this.isSending) await this.until(this.writes);
@@ -138,7 +148,10 @@ export class BlockSender {
           const slot = ahead.shift() ?? this.begin(this.freeSlot() ?? (await this.nextFreeSlot()));
           if (slot.reading !== null) {
             this.beginNext(ahead);
+            this.timer?.enter(Step.disk);
             await slot.reading;
+            this.timer?.enter(Step.client);
+            this.timer?.endInterval();
           }
           if (this.throttle !== undefined) await this.throttle(slot.dataLength);
           this.write(slot, this.packetOf(slot, before));

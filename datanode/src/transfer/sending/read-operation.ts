@@ -1,4 +1,5 @@
 import { idToText } from '@rfs/base/ids';
+import { Step } from '@rfs/base/slow-operations';
 import { findTokenLayoutMismatch } from '@rfs/protocol/erasure-coding';
 import {
   BlockOpResponseProto,
@@ -13,6 +14,7 @@ import { BACKGROUND_IO_CLIENT, type Block, formatBlock, type ReadableReplica } f
 import { fairShareClientIdOf } from '../fair-share.js';
 import { blockFromProto, checksumFormatToProto } from '../proto-conversions.js';
 import type { DataTransferDeps } from '../service.js';
+import { TransferTimer } from '../transfer-timer.js';
 import { computeBlockChecksum } from './block-checksum.js';
 import { BlockSender, checksumFormatToSend, chunkAlignedRange, type SendRange } from './block-sender.js';
 import { isReplicaDamageError, reportReadFailure } from './read-notifications.js';
@@ -30,9 +32,13 @@ export async function readBlock(
   const block = blockFromProto(baseHeader.block);
   const problem = findTokenLayoutMismatch(baseHeader.token, block.lengthBytes);
   if (problem !== undefined) return refuseRead(service, connection, block, problem);
-  const opened = await openRange(service, connection, block, request.offset, request.len);
+  const timer = new TransferTimer(service.clock, service.settings.slowIoMs);
+  const client = connection.remoteAddress;
+  const opened = await openRange(service, connection, block, request.offset, request.len, timer);
   if (opened === null) return;
   const { replica, range } = opened;
+  timer.enter(Step.client);
+  timer.useDisk(service.disks.latencyTotalsOf(replica.path));
   try {
     if (request.rfsRefusesNewerStamp === true && replica.view.generationStamp > block.generationStamp) {
       const message = `The replica of ${formatBlock(block)} has a newer generation stamp`;
@@ -44,7 +50,7 @@ export async function readBlock(
     const response = connection.encoded(BlockOpResponseProto, success(replica, range, withChecksums));
     const share = service.shares.join('read', fairShareClientIdOf(request.header));
     const strategy = request.cachingStrategy;
-    const sender = new BlockSender(service, { replica, range, connection, share, withChecksums, strategy });
+    const sender = new BlockSender(service, { replica, range, connection, share, withChecksums, strategy, timer });
     try {
       await counted(service, block, replica, range, sender.send(response));
     } catch (error) {
@@ -54,6 +60,7 @@ export async function readBlock(
     connection.idleLimitMs = service.settings.readTimeoutMs;
     service.counters.add('blocksRead', 1);
   } finally {
+    timer.finish(service.main, 'readBlock', client, request.header);
     await replica.close();
   }
   const { status } = await connection.nextMessage(ClientReadStatusProto, MAX_STATUS_BYTES);
@@ -127,12 +134,13 @@ async function openRange(
   block: Block,
   offset: number,
   length: number,
+  timer?: TransferTimer,
 ): Promise<{ replica: ReadableReplica; range: SendRange } | null> {
   let replica: ReadableReplica | null = null;
   let problem: string;
   let isConclusive = true;
   try {
-    replica = await service.readers.open(block, length < 0 ? 0 : offset + length);
+    replica = await service.readers.open(block, length < 0 ? 0 : offset + length, false, timer);
     const range = chunkAlignedRange(replica, offset, length);
     if (range !== null) return { replica, range };
     problem = `Offset ${offset} and length ${length} don't match block ${formatBlock(block)} ( blockLen ${replica.endBytes} )`;

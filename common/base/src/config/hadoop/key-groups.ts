@@ -55,7 +55,7 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
     `dfs.namenode.*block-placement-policy*
     dfs.namenode.redundancy.considerLoadBy*
     dfs.namenode.read.consider* dfs.namenode.avoid.read.slow.datanode dfs.namenode.upgrade.domain.factor
-    dfs.datanode.slow.io.* dfs.datanode.max.nodes.to.report
+    dfs.datanode.max.nodes.to.report
     dfs.datanode.max.disks.to.report
     dfs.datanode.fileio.* dfs.namenode.*slowpeer* dfs.pipeline.* dfs.use.dfs.network.topology net.topology.impl
     dfs.net.topology.impl net.topology.configured.node.mapping net.topology.dependency.script.file.name

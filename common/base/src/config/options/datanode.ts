@@ -359,6 +359,12 @@ export const datanodeOptions = {
       'Interval between directory scans, which reconcile the files on disk with the replica map. A value below 1 ' +
       'disables them.',
   }),
+  slowIoThresholdMs: defineOption({
+    key: 'dfs.datanode.slow.io.warning.threshold.ms',
+    type: integerSetting(0),
+    default: '300',
+    help: 'A transfer is logged as slow if one packet, or all its waits for a bandwidth limit, take longer than this, in ms.',
+  }),
   syncOnClose: defineOption({
     key: 'dfs.datanode.synconclose',
     type: booleanSetting(),

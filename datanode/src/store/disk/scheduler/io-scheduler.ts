@@ -50,7 +50,15 @@ export interface IoSchedulerOptions {
   /** Called when this thread is the first to find that the disk has stalled. */
   readonly onStall?: (directory: string) => void;
   /** Receives the latency of each request in ms, including its time in the queue. */
-  readonly onLatency?: (ioClass: IoClass, latencyMs: number) => void;
+  readonly onLatency?: (ioClass: IoClass, latencyMs: number, directory: string) => void;
+}
+
+/** Sums over the completed requests of one thread to one disk, without background work. They keep growing. */
+export interface DiskLatencyTotals {
+  readonly directory: string;
+  /** The latencies in ms, and the part of them that was spent in the queue. */
+  latencyMs: number;
+  queuedMs: number;
 }
 
 /** A submitted request. Its states are queued → running → timed out → complete, of which any but the last may be left out. */
@@ -97,6 +105,7 @@ export class IoScheduler {
   readonly disk: DiskSharedMemory;
   readonly state: SharedDiskState;
   readonly clock: Clock;
+  readonly totals: DiskLatencyTotals;
   private readonly options: IoSchedulerOptions;
   private readonly queues = Object.fromEntries(QUEUES.map((each) => [each, new RoundRobinQueue()])) as Readonly<
     Record<(typeof QUEUES)[number], RoundRobinQueue<Entry>>
@@ -113,6 +122,7 @@ export class IoScheduler {
 
   constructor(disk: DiskSharedMemory, options: IoSchedulerOptions) {
     this.disk = disk;
+    this.totals = { directory: disk.directory, latencyMs: 0, queuedMs: 0 };
     this.ticker = new PeriodicTask(options.clock, TICK_MS, this.onTick);
     this.state = new SharedDiskState(disk, options.thread);
     this.clock = options.clock;
@@ -248,7 +258,11 @@ export class IoScheduler {
     const cost = ioCostInSeeks(bytes);
     const serviceMs = estimateDiskServiceMs(nowMs - startMs, cost, (startCost + state.total('cost')) / 2);
     state.addSample(ioClass, serviceMs, cost, nowMs);
-    this.options.onLatency?.(ioClass, nowMs - submitMs);
+    this.options.onLatency?.(ioClass, nowMs - submitMs, this.disk.directory);
+    if (ioClass !== 'background') {
+      this.totals.latencyMs += nowMs - submitMs;
+      this.totals.queuedMs += startMs - submitMs;
+    }
     if (ioClass !== 'background' || !this.isUsedByClients(nowMs)) return;
     state.set(
       'nextBackgroundStartMs',

@@ -1,5 +1,6 @@
 import type { Address } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
+import { Metrics } from '@rfs/base/metrics';
 import type { ListeningPort } from '@rfs/base/network';
 import { type PoolWorker, ThreadChannel } from '@rfs/base/threads';
 import {
@@ -118,7 +119,7 @@ class SimWorker implements PoolWorker<DatanodeWorkerCalls> {
     const data = structuredClone(options.data?.(index)) as WorkerData;
     const transferNetwork = { ...transferNetworkOver(network), deadline: deadlinesOn(clock) };
     this.started = openDataWorker(
-      { index, count, config, log, data, main: toMain, lifecycle: this.lifecycle },
+      { index, count, config, log, data, main: toMain, lifecycle: this.lifecycle, metrics: new Metrics() },
       { clock, network, transferNetwork, diskCalls: { calls, fileCalls: calls } },
     ).then((worker) => {
       toMain.serve(worker.calls, { closeHttp: () => undefined });

@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Clock } from '../env/index.js';
+import { type LogFields, silentLogger } from '../log/index.js';
+import { longestStep, type SlowOperation, SlowOperationLog, Step, StepTimer } from './index.js';
+
+const ALL_TIME = { sinceMs: 0, untilMs: Number.POSITIVE_INFINITY };
+
+function setUp() {
+  const time = { nowMs: 0 };
+  const clock: Clock = { nowMs: () => time.nowMs, monotonicMs: () => time.nowMs, setTimer: () => assert.fail() };
+  const lines: [string, LogFields | undefined][] = [];
+  const log = new SlowOperationLog(clock, { ...silentLogger, warn: (message, facts) => lines.push([message, facts]) });
+  const record = (facts: Partial<SlowOperation>) =>
+    log.record({
+      operation: 'create',
+      startMs: time.nowMs,
+      tookMs: 1,
+      timesMs: {},
+      step: 'handler',
+      slowMs: 1,
+      ...facts,
+    });
+  return { time, clock, lines, log, record };
+}
+
+test('a timer divides the duration among the steps, and the wait for the client is not slowness', () => {
+  const { time, clock } = setUp();
+  const timer = new StepTimer(clock, Step.client);
+  time.nowMs = 5000;
+  timer.enter(Step.mainThread);
+  time.nowMs = 5400;
+  assert.equal(timer.update(), 400);
+  timer.move(Step.mainThread, Step.disk, 300);
+  assert.deepEqual(timer.summary(), {
+    startMs: 0,
+    tookMs: 5400,
+    timesMs: { client: 5000, disk: 300, mainThread: 100 },
+  });
+  assert.deepEqual(longestStep(timer.times), { step: 'disk', slowMs: 300 });
+});
+
+test("the lines match searches for HDFS's warnings, and count the lines that the rate limit has omitted", () => {
+  const { time, lines, record } = setUp();
+  record({ operation: 'writeBlock', step: 'disk', isBelowThreshold: true });
+  for (let i = 0; i < 25; i++) record({ operation: 'writeBlock', step: 'nextDatanode' });
+  assert.equal(lines.length, 10);
+  assert.match(lines[0]![0], /^Slow BlockReceiver write packet to mirror took/);
+  time.nowMs = 10_000;
+  record({ operation: 'writeBlock', step: 'sync' });
+  assert.match(lines[10]![0], /^Slow flushOrSync took/);
+  assert.equal(lines[10]![1]?.omittedLines, 15);
+});
+
+test('the record keeps the slowest operations of each period, and a rare cause among many victims', () => {
+  const { time, log, record } = setUp();
+  record({ operation: 'journalWrite', step: 'sync', slowMs: 5, path: 'x'.repeat(8000) });
+  for (let slowMs = 100; slowMs < 200; slowMs++) record({ slowMs });
+  const kept = log.list(ALL_TIME);
+  assert.deepEqual([kept.length, kept[0]?.slowMs, kept[30]?.slowMs], [32, 199, 169]);
+  assert.deepEqual([kept[31]?.step, kept[31]?.path?.length], ['sync', 1024]);
+  for (let period = 1; period <= 200; period++) {
+    time.nowMs = period * 600_000;
+    record({});
+  }
+  assert.equal(log.list(ALL_TIME).length, 144);
+  assert.equal(log.list({ sinceMs: time.nowMs - 600_000, untilMs: time.nowMs - 1 }).length, 1);
+});
