@@ -3,6 +3,7 @@ import { type Failure, FailureError } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
+import { SlowOperationLog } from '@rfs/base/slow-operations';
 import { RowMiss, type Store } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { BlockManager, type StoragePolicyLookup } from '../blocks/index.js';
@@ -26,6 +27,7 @@ import { fetchClusterIdentity } from './federation/root-group.js';
 import { openRaftMember, type RaftMember } from './member/group.js';
 import type { NodeConfig } from './node-config.js';
 import { rpcAddress } from './ports/addresses.js';
+import { recordSlowJournalWrites } from './slow-calls.js';
 import { checkNotExportedToApache } from './storage/directories/files.js';
 import { type NameDirectories, openNameDirectories } from './storage/directories/name-directories.js';
 import { openIntegrityHistory } from './storage/integrity-history-file.js';
@@ -45,6 +47,7 @@ export interface NamenodeCore extends RaftMember {
   readonly machine: StateMachine;
   readonly metrics: Metrics;
   readonly nodeMetrics: NamenodeMetrics;
+  readonly slowOperations: SlowOperationLog;
   /** Why this node's state must not be read by work that bypasses the router, such as an export; undefined if it may. */
   checkState(): Failure | undefined;
   /** Takes an error of another thread that reads the store at `location`. Records damage, unless that store was replaced. */
@@ -106,6 +109,7 @@ export async function openNamenodeCore(
   const { machine } = state;
   const metrics = new Metrics();
   const nodeMetrics = new NamenodeMetrics(metrics);
+  const slowOperations = new SlowOperationLog(env.clock, env.log);
   const { additional } = nodeConfig;
   let fetched: ClusterIdentity | undefined;
   const persist = (index: number): void => {
@@ -120,7 +124,7 @@ export async function openNamenodeCore(
     directories,
     history,
     state: { ...state, blocks, persist },
-    observer: nodeMetrics,
+    observer: recordSlowJournalWrites(config, env.clock, slowOperations, directories.journal, nodeMetrics),
     bootstraps,
     bootstrap: () => bootstrapCommand(config, env, additional?.name, fetched),
     isRestorePending: () => machine.state.isRestorePending,
@@ -159,6 +163,7 @@ export async function openNamenodeCore(
     machine,
     metrics,
     nodeMetrics,
+    slowOperations,
   };
 }
 

@@ -14,3 +14,4 @@ export {
   type RoutingLimits,
 } from './router.js';
 export { RpcForwarder, type RpcForwarderDeps } from './rpc-forwarder.js';
+export { timeCalls } from './timed-call.js';

@@ -1,5 +1,6 @@
 import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
+import { Step } from '@rfs/base/slow-operations';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
 import type { CallRouteKind, ServeCall } from '../clients/index.js';
@@ -299,12 +300,14 @@ export class CallRouter implements CallRerouter {
     if (call.reads) this.counts.readsServed++;
     else this.counts.changesServed++;
     call.stage = CallRoutingStage.SERVING;
+    call.context.timer?.enter(Step.handler);
     call.serve(call.method, call.request, call.context, call);
   };
 
   private requestReadIndex(call: RoutedCall): void {
     this.counts.readIndexes++;
     call.stage = CallRoutingStage.READ_INDEX;
+    call.context.timer?.enter(Step.readIndex);
     this.catchUpQueue.add(call);
     this.group.readIndex(call);
   }
@@ -316,6 +319,7 @@ export class CallRouter implements CallRerouter {
     }
     this.counts.readsBehind++;
     call.stage = CallRoutingStage.BEHIND;
+    call.context.timer?.enter(Step.readIndex);
     this.catchUpQueue.add(call);
   }
 
@@ -345,6 +349,7 @@ export class CallRouter implements CallRerouter {
       return;
     }
     call.stage = CallRoutingStage.FORWARDED;
+    call.context.timer?.enter(Step.leader);
     this.forwardedBy.set(user, own + 1);
     forwarder.forward(leader, call, (response, stateId) => {
       const left = (this.forwardedBy.get(user) as number) - 1;
@@ -397,6 +402,7 @@ export class CallRouter implements CallRerouter {
       return;
     }
     call.stage = CallRoutingStage.HELD;
+    call.context.timer?.enter(Step.leader);
     this.held.add(call);
     this.heldRetries.start();
   }

@@ -2,6 +2,7 @@ import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
+import { Step } from '@rfs/base/slow-operations';
 import { catchStoreCorruption, RowMiss } from '@rfs/base/store';
 import type { Span } from '@rfs/base/tracing';
 import { type CallContext, hasCallId, type ReplySink } from '@rfs/protocol/service';
@@ -122,6 +123,7 @@ export class Proposer {
     const { observe } = caller.call;
     const observed = observe === undefined ? sink : this.withDecisions(sink, observe);
     const traced = span === undefined ? observed : new TracedChange(observed, span, this.log);
+    context.timer?.enter(Step.journalQuorum);
     this.log.propose(this.encoder.encode(kind, header, message), traced);
   }
 

@@ -1,6 +1,7 @@
-import type { ByteReader } from '@rfs/base/bytes';
+import type { ByteReader, ByteWriter } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import { Step, StepTimer } from '@rfs/base/slow-operations';
 import type { RecordChannel } from '@rfs/base/threads';
 import { RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
 import type { CallContext, Identity, ReplySink } from '@rfs/protocol/service';
@@ -18,6 +19,7 @@ import type { AccessDecision, Caller, StateMachine } from '../namespace/index.js
 import type { CallQueueUsage, CallRouter, FairCallQueue } from '../routing/index.js';
 import {
   type CallerFacts,
+  GRANT_STEPS,
   type LocationQuery,
   ROWS_ACK_BYTES,
   readLocationQuery,
@@ -153,11 +155,12 @@ export class WorkerLink {
     const stateId = reader.zigzag64();
     const query = readLocationQuery(reader);
     const nowMs = clock.monotonicMs();
+    const timer = new StepTimer(clock, Step.fairQueue, nowMs);
     const identity = this.check(connectionId, method, nowMs);
     // Groups that an identity provider has asserted belong to the connection, and not to its user.
-    if (identity === undefined || identity.groups !== undefined) this.deny(ticket);
+    if (identity === undefined || identity.groups !== undefined) this.deny(ticket, timer);
     else {
-      const read = new WaitingRead(this, ticket, identity, stateId, query, nowMs);
+      const read = new WaitingRead(this, ticket, identity, stateId, query, nowMs, timer);
       callQueue.admit(method, NO_REQUEST, read, read, this.route);
     }
   }
@@ -179,7 +182,7 @@ export class WorkerLink {
     }
     this.sendChanges(caller);
     const writer = channel.send(WorkerRecord.GRANT);
-    writer.varint64(read.ticket);
+    writeTicket(writer, read.ticket, read.timer);
     for (const replicas of located) writeBlockReplicas(writer, replicas);
     sink.reply(undefined);
   }
@@ -218,14 +221,20 @@ export class WorkerLink {
   }
 
   /** Used by waiting reads. */
-  deny(ticket: number): void {
-    this.channel.send(WorkerRecord.DENY).varint64(ticket);
+  deny(ticket: number, timer: StepTimer): void {
+    writeTicket(this.channel.send(WorkerRecord.DENY), ticket, timer);
   }
 
   private setQueueLength(length: number): void {
     this.deps.callQueue.lengthOnWorkers += length - this.queueLength;
     this.queueLength = length;
   }
+}
+
+function writeTicket(writer: ByteWriter, ticket: number, timer: StepTimer): void {
+  timer.enter(Step.handler);
+  writer.varint64(ticket);
+  for (const step of GRANT_STEPS) writer.varint64(Math.ceil(timer.times[step]!));
 }
 
 /** A worker's read on its way through the queue and the router, for which it is the context and the sink. */
@@ -243,6 +252,7 @@ class WaitingRead implements CallContext, ReplySink<unknown> {
   readonly requestBytes: number;
   readonly ticket: number;
   readonly query: LocationQuery;
+  readonly timer: StepTimer;
   private readonly link: WorkerLink;
 
   constructor(
@@ -252,6 +262,7 @@ class WaitingRead implements CallContext, ReplySink<unknown> {
     stateId: number,
     query: LocationQuery,
     nowMs: number,
+    timer: StepTimer,
   ) {
     this.user = identity.user;
     this.realUser = identity.realUser;
@@ -262,6 +273,7 @@ class WaitingRead implements CallContext, ReplySink<unknown> {
     this.requestBytes = query.blocks.length * QUERIED_BLOCK_BYTES;
     this.ticket = ticket;
     this.query = query;
+    this.timer = timer;
     this.link = link;
   }
 
@@ -270,6 +282,6 @@ class WaitingRead implements CallContext, ReplySink<unknown> {
 
   /** The relayed call meets the same refusal, if it still applies. */
   fail(_refusal: Failure): void {
-    this.link.deny(this.ticket);
+    this.link.deny(this.ticket, this.timer);
   }
 }

@@ -1,5 +1,6 @@
 import { type ByteReader, type ByteWriter, encodeToBytes } from '@rfs/base/bytes';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
+import { Step } from '@rfs/base/slow-operations';
 import { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { LocationPurpose } from '../blocks/index.js';
 import { type BlockReplicas, frequentReadCalls, noReplicas } from '../clients/index.js';
@@ -124,3 +125,6 @@ export function readBlockReplicas(reader: ByteReader): BlockReplicas {
   if (reader.uint8() === 1) replicas.blockIndices = [...reader.bytes(replicas.locs.length)];
   return replicas;
 }
+
+/** In GRANT and DENY, the ticket is followed by the ms that the read has spent in these steps on the main thread. */
+export const GRANT_STEPS = [Step.fairQueue, Step.readIndex] as const;

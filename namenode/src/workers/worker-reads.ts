@@ -1,6 +1,7 @@
 import type { ByteReader } from '@rfs/base/bytes';
 import { PeriodicTask } from '@rfs/base/env';
 import { isDefect } from '@rfs/base/failure';
+import { type SlowOperationSink, Step } from '@rfs/base/slow-operations';
 import { RowMiss } from '@rfs/base/store';
 import { RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
 import type { CallContext, ClientMethod, ReplySink } from '@rfs/protocol/service';
@@ -23,9 +24,10 @@ import {
   type ServeCall,
 } from '../clients/index.js';
 import { Caller } from '../namespace/index.js';
-import { type CallQueueSettings, FairCallQueue } from '../routing/index.js';
+import { type CallQueueSettings, FairCallQueue, timeCalls } from '../routing/index.js';
 import {
   type CallerFacts,
+  GRANT_STEPS,
   type LocationQuery,
   readBlockReplicas,
   WORKER_METHODS,
@@ -50,6 +52,8 @@ export interface WorkerReadsDeps extends WorkerNamespaceDeps {
   readonly audit: AuditSettings | undefined;
   /** True if the decisions of the access policies are audited. */
   readonly auditsDecisions: boolean;
+  /** If undefined, reads are not timed. */
+  readonly slowCalls?: SlowOperationSink | undefined;
 }
 
 export interface WorkerCallContext extends CallContext {
@@ -97,6 +101,7 @@ export class WorkerReads {
   private readonly firstRun: Run;
   private readonly finalRun: Run;
   private readonly serveMetered: ServeCall;
+  private readonly admit: ServeCall;
   /** The callers of the latest grants, by user. */
   private readonly callers = new Map<string, Caller>();
   private readonly pending = new Map<number, PendingRead>();
@@ -114,6 +119,9 @@ export class WorkerReads {
     const isSuperuser = (user: string): boolean => this.callers.get(user)?.superuserByRight === true;
     this.queue = new FairCallQueue({ clock, defer, logger, isSuperuser }, deps.callQueue);
     this.serveMetered = this.queue.metered(this.serve);
+    this.admit = timeCalls(clock, deps.slowCalls, (method, request, context, sink) =>
+      this.queue.admit(method, request, context, sink, this.requestGrant),
+    );
     const write = (line: string): void => channel.send(WorkerRecord.AUDIT_LINE).string(line);
     this.audit = deps.audit && new AuditLog({ machine, clock, write }, deps.audit);
 
@@ -179,7 +187,7 @@ export class WorkerReads {
 
   /** Serves a call, or fails it with RELAY_TO_MAIN_THREAD. Its response must be encoded: see `readBlockReplicas`. */
   call(method: WorkerMethod, request: unknown, context: WorkerCallContext, sink: ReplySink<unknown>): void {
-    if (this.namespace.isReadable) this.queue.admit(method, request, context, sink, this.requestGrant);
+    if (this.namespace.isReadable) this.admit(method, request, context, sink);
     else sink.fail(RELAY_TO_MAIN_THREAD);
   }
 
@@ -210,6 +218,7 @@ export class WorkerReads {
       sink.fail(RELAY_TO_MAIN_THREAD);
       return;
     }
+    context.timer?.enter(Step.mainThread);
     const ticket = ++this.lastTicket;
     this.pending.set(ticket, { method, request, context, sink, query });
     const writer = this.deps.channel.send(WorkerRecord.READ);
@@ -224,6 +233,12 @@ export class WorkerReads {
     const ticket = reader.varint64();
     const read = this.pending.get(ticket) as PendingRead;
     this.pending.delete(ticket);
+    const { timer } = read.context;
+    timer?.enter(Step.handler);
+    for (const step of GRANT_STEPS) {
+      const waitedMs = reader.varint64();
+      timer?.move(Step.mainThread, step, waitedMs);
+    }
     return read;
   }
 

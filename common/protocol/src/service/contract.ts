@@ -1,5 +1,6 @@
 import type { Codec } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
+import type { StepTimer } from '@rfs/base/slow-operations';
 import type { Span } from '@rfs/base/tracing';
 import type { ClientNamenodeProtocolMethods } from '../messages/index.js';
 import type { Identity } from './identity.js';
@@ -56,6 +57,8 @@ export interface CallContext extends Identity {
   isGone?(): boolean;
   /** The span of the call; undefined when it is not traced. */
   readonly span?: Span | undefined;
+  /** Set by a namenode that times the call. Whatever makes the call wait enters its step. It is not forwarded. */
+  timer?: StepTimer | undefined;
   /**
    * A handler that replies long after it has read the state calls this at the time of the read. It is not forwarded.
    */

@@ -1,5 +1,6 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { idToText } from '@rfs/base/ids';
+import type { StepTimer } from '@rfs/base/slow-operations';
 import { isStriped, isStripedId, MAX_INTERNAL_BLOCKS, requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
@@ -99,14 +100,16 @@ export function waitForLastBlockReports(
   deps: BlockWriteDeps,
   caller: Caller,
   { src, fileId = 0, clientName, last }: RequestOf<'complete'>,
+  timer: StepTimer | undefined,
   propose: (command: CommandMessage<typeof CommandKind.COMPLETE>) => void,
 ): void {
   const candidates = findIncompletePenultimateBlock(deps, caller, src, fileId);
   if (last !== undefined) candidates.push(toBlockRef(last));
-  deps.waits.until(candidates, () => {
+  const complete = (): void => {
     const minimal = deps.waits.minimal(candidates).map(toLoggedBlock);
     propose({ path: src, fileId, clientName, last: last && toLoggedBlock(toBlockRef(last)), minimal });
-  });
+  };
+  deps.waits.until(candidates, complete, timer);
 }
 
 function openFile({ src, fileId }: { readonly src: string; readonly fileId?: number | undefined }): CallTargetInode {
@@ -159,7 +162,7 @@ export const blockWriteCalls = {
         deps.proposer.propose(CommandKind.ADD_BLOCK, command, caller, context, outcome);
       };
       const attempt = (): void => resume(allocate);
-      deps.waits.until(waitFor, attempt);
+      deps.waits.until(waitFor, attempt, context.timer);
     },
   },
   complete: {
@@ -173,7 +176,7 @@ export const blockWriteCalls = {
         sink.fail(refusal);
         return;
       }
-      waitForLastBlockReports(deps, caller, request, (command) => {
+      waitForLastBlockReports(deps, caller, request, context.timer, (command) => {
         deps.proposer.propose(
           CommandKind.COMPLETE,
           command,

@@ -1,5 +1,6 @@
 import { RoundRobinQueue } from '@rfs/base/collections';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
+import { Step } from '@rfs/base/slow-operations';
 import type { CallContext } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 
@@ -11,7 +12,7 @@ const SLICE_MS = 10;
 const MAX_USER_BYTES = 16 << 20;
 const CALL_BYTES = 1024;
 
-type WaitingCall = Pick<CallContext, 'user' | 'requestBytes'>;
+type WaitingCall = Pick<CallContext, 'user' | 'requestBytes' | 'timer'>;
 
 /**
  * Holds calls that found too few datanodes on a namenode that expects more of them soon, because it has just started,
@@ -49,9 +50,13 @@ export class DatanodeAvailabilityWaitQueue {
    * Returns true if `attempt` will be called again soon. Returns false after `close`, or if the user's waiting calls
    * would reach their limit if all were as large as this one. The caller limits the total wait.
    */
-  hold({ user, requestBytes = 0 }: WaitingCall, attempt: () => void): boolean {
+  hold({ user, requestBytes = 0, timer }: WaitingCall, attempt: () => void): boolean {
     if (this.closed || this.waiting.lengthOf(user) * (CALL_BYTES + requestBytes) >= MAX_USER_BYTES) return false;
-    this.waiting.push(user, attempt);
+    timer?.enter(Step.datanodes);
+    this.waiting.push(user, () => {
+      timer?.enter(Step.handler);
+      attempt();
+    });
     this.retries.start();
     return true;
   }

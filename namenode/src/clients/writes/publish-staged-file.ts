@@ -37,7 +37,7 @@ export const publishStagedFileCalls = {
         sink.fail(refusal);
         return;
       }
-      waitForLastBlockReports(deps, caller, request, (completion) => {
+      waitForLastBlockReports(deps, caller, request, context.timer, (completion) => {
         const { maxXAttrs } = deps.config;
         const command = { ...completion, blockSizeBytes, xattrs, maxXAttrs, target, mode, ifVersion };
         const outcome = new CommandReplySink(answering(sink), (result: PublishFileResult) => result);

@@ -1,4 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
+import type { StepTimer } from '@rfs/base/slow-operations';
 import { isStriped, isStripedId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import type { BlockRef } from '../../blocks/index.js';
@@ -48,11 +49,13 @@ function isSufficient(deps: ReopenFileDeps, block: BlockRef): boolean {
 function afterLastReports(
   { blocks, waits }: ReopenFileDeps,
   file: FileForWriting | undefined,
+  timer: StepTimer | undefined,
   resume: (action: () => void) => void,
   propose: () => void,
 ): void {
   if (file?.last === undefined || isStriped(file.redundancy)) propose();
-  else waits.untilReplicas(file.last, Math.min(file.redundancy, blocks.datanodes.liveCount), () => resume(propose));
+  else
+    waits.untilReplicas(file.last, Math.min(file.redundancy, blocks.datanodes.liveCount), () => resume(propose), timer);
 }
 
 /** FSNamesystem.truncate */
@@ -148,7 +151,7 @@ export const reopenAndRecoverLeaseCalls = {
         });
         deps.proposer.propose(CommandKind.APPEND, command, caller, context, new CommandReplySink(sink, respond));
       };
-      afterLastReports(deps, file, resume, propose);
+      afterLastReports(deps, file, context.timer, resume, propose);
     },
   },
   truncate: {
@@ -164,7 +167,7 @@ export const reopenAndRecoverLeaseCalls = {
         sink.fail(refusal);
         return;
       }
-      afterLastReports(deps, fileForWriting(deps, caller, src, 0), resume, () => {
+      afterLastReports(deps, fileForWriting(deps, caller, src, 0), context.timer, resume, () => {
         const cut = blockAt(deps, src, newLength);
         const command = {
           path: src,

@@ -1,5 +1,6 @@
 import type { Clock, Timer } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
+import { Step, type StepTimer } from '@rfs/base/slow-operations';
 import type { BlockManager, BlockRef, ReplicaReportWatcher } from '../../blocks/index.js';
 
 /**
@@ -43,7 +44,7 @@ export class ReplicaReportWaitQueue {
    * Calls `resume` once all blocks have their minimum of replicas, but after `maxWaitMs` at the latest. If they have it
    * now, `resume` is called at once.
    */
-  until(blocks: readonly BlockRef[], resume: () => void): void {
+  until(blocks: readonly BlockRef[], resume: () => void, timer?: StepTimer): void {
     // PERF: this is the case for every file that ends without a block.
     if (blocks.length === 0) {
       resume();
@@ -51,15 +52,15 @@ export class ReplicaReportWaitQueue {
     }
     const minimal = (block: BlockRef): boolean =>
       this.blocks.isMinimallyReplicated(block.id, block.stamp, block.lengthBytes);
-    this.begin(blocks, minimal, this.maxWaitMs, resume);
+    this.begin(blocks, minimal, this.maxWaitMs, resume, timer);
   }
 
   /**
    * Calls `resume` once `wanted` replicas of the block are known, or after a short timeout. Right after a file is
    * closed, some of its replicas are not yet reported.
    */
-  untilReplicas(block: BlockRef, wanted: number, resume: () => void): void {
-    this.begin([block], () => this.blocks.liveReplicas(block.id) >= wanted, MAX_REST_WAIT_MS, resume);
+  untilReplicas(block: BlockRef, wanted: number, resume: () => void, timer?: StepTimer): void {
+    this.begin([block], () => this.blocks.liveReplicas(block.id) >= wanted, MAX_REST_WAIT_MS, resume, timer);
   }
 
   private begin(
@@ -67,6 +68,7 @@ export class ReplicaReportWaitQueue {
     satisfied: (block: BlockRef) => boolean,
     limitMs: number,
     resume: () => void,
+    timer: StepTimer | undefined,
   ): void {
     const missing = blocks.filter((block) => !satisfied(block));
     if (missing.length === 0) {
@@ -75,9 +77,11 @@ export class ReplicaReportWaitQueue {
     }
     const wait = new Wait(this.blocks, missing, satisfied, () => {
       this.waiting.delete(wait);
+      timer?.enter(Step.handler);
       resume();
     });
     this.waiting.add(wait);
+    timer?.enter(Step.datanodes);
     wait.start(this.clock, limitMs);
   }
 

@@ -1,4 +1,5 @@
 // The path of a ClientProtocol call, from an endpoint to its handler. The endpoint has already authenticated the caller.
+import { Step } from '@rfs/base/slow-operations';
 import type { ClientService } from '@rfs/protocol/service';
 import {
   bindCallHandlers,
@@ -11,7 +12,7 @@ import {
   withHostInSafeModeErrors,
 } from '../../clients/index.js';
 import type { FederationLayer } from '../../federation/index.js';
-import { adminCalls, callTraitsOf } from '../../routing/index.js';
+import { adminCalls, callTraitsOf, timeCalls } from '../../routing/index.js';
 import type { AdminLayer, ClientLayer, RoutingLayer, ServiceDeps } from './layers.js';
 
 /**
@@ -20,7 +21,8 @@ import type { AdminLayer, ClientLayer, RoutingLayer, ServiceDeps } from './layer
  */
 type CallStage = (deps: CallPathDeps, next: ServeCall) => ServeCall;
 
-interface CallPathDeps extends Pick<ServiceDeps, 'machine' | 'blocks' | 'callers' | 'audit' | 'hostName'> {
+interface CallPathDeps
+  extends Pick<ServiceDeps, 'machine' | 'blocks' | 'callers' | 'audit' | 'hostName' | 'clock' | 'slowCalls'> {
   readonly clients: ClientLayer;
   readonly admin: AdminLayer;
   readonly routing: RoutingLayer;
@@ -51,16 +53,25 @@ export class CallPath {
 
     const inNameservice = [memberRouting, costAccounting, ownershipCheck, errorRewriting, auditing];
     const inFederation = [sizeCheck, nameserviceRouting, ...inNameservice];
-    this.rpc = service(link(fairQueueing, hedgeDetection, ...inFederation));
-    this.queued = service(link(fairQueueing, ...inFederation));
+    this.rpc = service(link(timing, fairQueueing, hedgeDetection, ...inFederation));
+    this.queued = service(link(timing, fairQueueing, ...inFederation));
     this.unqueued = service(link(...inFederation));
-    this.forwarded = link(hedgeDetection, fairQueueing, ...inNameservice);
+    this.forwarded = link(timing, hedgeDetection, fairQueueing, ...inNameservice);
   }
+}
+
+/** Measures where the time of a call goes, and reports a slow one. */
+function timing({ clock, slowCalls }: CallPathDeps, next: ServeCall): ServeCall {
+  return timeCalls(clock, slowCalls, next);
 }
 
 /** Delays a call until it is its user's turn. */
 function fairQueueing({ routing: { callQueue } }: CallPathDeps, next: ServeCall): ServeCall {
-  return (method, request, context, sink) => callQueue.admit(method, request, context, sink, next);
+  const proceed: ServeCall = (method, request, context, sink) => {
+    context.timer?.enter(Step.handler);
+    next(method, request, context, sink);
+  };
+  return (method, request, context, sink) => callQueue.admit(method, request, context, sink, proceed);
 }
 
 /** Lets only one copy of a change take effect. Skipped if no other namenode can have received a copy. */

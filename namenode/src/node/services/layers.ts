@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import type { SlowOperationSink } from '@rfs/base/slow-operations';
 import { catchStoreCorruption } from '@rfs/base/store';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
 import type { ClientService } from '@rfs/protocol/service';
@@ -103,6 +104,8 @@ export interface ServiceDeps {
   readonly hosts: HostManager;
   /** Undefined if there is no audit log. */
   readonly audit?: AuditLog | undefined;
+  /** If undefined, calls are not timed. */
+  readonly slowCalls?: SlowOperationSink | undefined;
   /** Undefined without a KMS. Files then cannot be created in encryption zones. */
   readonly keyProvider?: KeyProvider | undefined;
   /** Undefined if block tokens are disabled. */

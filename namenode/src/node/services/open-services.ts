@@ -31,6 +31,7 @@ import { flushStoreForReaders } from '../core.js';
 import type { NamenodeEnv } from '../env.js';
 import type { FeatureProvidedDeps } from '../feature.js';
 import { rpcAddress } from '../ports/addresses.js';
+import { slowCallSink } from '../slow-calls.js';
 import { type DurableStorePosition, JournalTrimmer } from '../storage/journal-trimmer.js';
 import { WorkerBackupReader } from '../storage/worker-backup-reader.js';
 import { openAuditLog } from './audit.js';
@@ -147,6 +148,7 @@ export async function openServices(
     shortName: (principal) => env.credentials?.shortName(principal) ?? principal,
     hosts,
     audit,
+    slowCalls: slowCallSink(config, (call) => core.slowOperations.record(call)),
     keyProvider: openKeyProvider(config, env, lifecycle),
     blockTokens: blockTokenSettings(config, core.secret),
     metaFiles: new MetaSaveDirectory(env.disk, logDirectory(config, core.directories.first)),

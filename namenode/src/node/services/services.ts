@@ -75,7 +75,7 @@ export class Services {
   private loadedAfterReplacements = 0;
 
   constructor(deps: ServiceDeps) {
-    const { machine, blocks, group, clock, defer, logger, config, callers, audit, hostName } = deps;
+    const { machine, blocks, group, clock, defer, logger, config, callers, audit, hostName, slowCalls } = deps;
     const runtime = createRuntimeLayer(deps);
     const clients = createClientLayer(deps, runtime, () => this.calls.queued);
     this.catchUp = new LogCatchUpWaiter(group, clock, () => this.loader?.caughtUp());
@@ -84,7 +84,19 @@ export class Services {
     const admin = createAdminLayer(deps, runtime, clients, active, () => this.federation.admin());
     const routing = createRoutingLayer(deps, runtime, clients, (...call) => this.calls.forwarded(...call));
     const federation = createFederationLayer(deps, runtime, clients, admin, routing);
-    this.calls = new CallPath({ machine, blocks, callers, audit, hostName, clients, admin, routing, federation });
+    this.calls = new CallPath({
+      machine,
+      blocks,
+      callers,
+      audit,
+      hostName,
+      clock,
+      slowCalls,
+      clients,
+      admin,
+      routing,
+      federation,
+    });
     const service = this.calls.unqueued;
     this.tokens = new DelegationTokenAuthority(
       {

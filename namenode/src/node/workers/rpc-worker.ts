@@ -19,6 +19,7 @@ import { openLmdbViews } from '../../store/index.js';
 import { WORKER_METHODS, type WorkerMethod, WorkerReads } from '../../workers/index.js';
 import { auditSettings, blockTokenSettings, serviceConfig } from '../config.js';
 import { clientPortOptions, openRpcPort } from '../ports/rpc-port.js';
+import { slowCallSink } from '../slow-calls.js';
 import { postRecords, type RpcMainThreadCalls, type RpcWorkerCalls, type RpcWorkerData } from './worker-calls.js';
 
 async function start(
@@ -42,6 +43,7 @@ async function start(
     blockTokens: data.secret === undefined ? undefined : blockTokenSettings(config, new ClusterSecret(data.secret)),
     audit: config.get(options.auditFile) === undefined ? undefined : auditSettings(config),
     auditsDecisions: data.auditsDecisions,
+    slowCalls: slowCallSink(config, (call) => main.notify('slowCall', call)),
   });
   lifecycle.add('reads', () => reads.close());
 

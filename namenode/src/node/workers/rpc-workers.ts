@@ -44,7 +44,7 @@ export interface RpcWorkers {
 export async function startRpcWorkers(
   config: Config,
   { clock, log, defer }: NamenodeEnv,
-  { state, secret, metrics, nodeMetrics }: NamenodeCore,
+  { state, secret, metrics, nodeMetrics, slowOperations }: NamenodeCore,
   { services, callers, failedLogins }: NamenodeServices,
   lifecycle: Lifecycle,
 ): Promise<RpcWorkers | undefined> {
@@ -99,6 +99,7 @@ export async function startRpcWorkers(
             records: (bytes, values) => whenServing(() => channel.receive(bytes, values)),
             verifyToken: (identifier) => new Promise((done) => services.tokens.verify(identifier, done)),
             loginFailed: (login) => failedLogins.record(login),
+            slowCall: (call) => slowOperations.record(call),
           };
         },
         onLost: (worker) => whenServing(() => disconnects.get(worker)?.()),

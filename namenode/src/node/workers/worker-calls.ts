@@ -1,4 +1,5 @@
 import type { Failure } from '@rfs/base/failure';
+import type { SlowOperation } from '@rfs/base/slow-operations';
 import { type RecordChannelDeps, type ThreadChannel, withTransferList } from '@rfs/base/threads';
 import type { ValidToken } from '@rfs/protocol/tokens';
 import type { FailedLogin } from '@rfs/protocol/users';
@@ -23,6 +24,7 @@ export type RpcWorkerCalls = Records;
 export interface RpcMainThreadCalls extends Records {
   verifyToken(identifier: Uint8Array): Promise<ValidToken | Failure>;
   loginFailed(login: FailedLogin): void;
+  slowCall(call: SlowOperation): void;
 }
 
 /** The `post` of a `RecordChannel` to the other thread. */

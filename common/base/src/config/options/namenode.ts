@@ -355,6 +355,12 @@ export const namenodeOptions = {
     default: '1200',
     help: 'Hard lease limit: the namenode closes a file whose writer has not renewed its lease for this long.',
   }),
+  slowCallThresholdMs: defineOption({
+    key: 'ipc.server.log.slow.rpc.threshold.ms',
+    type: integerSetting(0),
+    default: '0',
+    help: 'A call is logged as slow if it takes longer than this, in ms, and a journal write from half of it on. 0 means 1000.',
+  }),
   leaseRecheckMs: defineOption({
     key: 'dfs.namenode.lease-recheck-interval-ms',
     type: durationSetting('ms', 1),

@@ -1,6 +1,7 @@
 import { AssertionFailure } from '@rfs/base/assert';
 import type { Codec } from '@rfs/base/bytes';
 import { Failure } from '@rfs/base/failure';
+import type { StepTimer } from '@rfs/base/slow-operations';
 import type { Span } from '@rfs/base/tracing';
 import type { Qop } from '../../sasl/index.js';
 import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
@@ -63,6 +64,7 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
   private readonly connection: CallConnection;
   /** Undefined when the call is not traced. */
   span: Span | undefined = undefined;
+  timer: StepTimer | undefined = undefined;
   /** On a worker, a copy of the call's frame. */
   frame: Buffer | undefined = undefined;
   /** True when the response is an exception. */
