@@ -1,5 +1,6 @@
 import type { ConfServletResponse } from '@rfs/base/config';
 import type { JmxQuery } from '@rfs/base/jmx';
+import type { SlowOperation, TimeRange } from '@rfs/base/slow-operations';
 import type { ThreadChannel } from '@rfs/base/threads';
 import type { HttpPlugin } from '@rfs/protocol/http';
 
@@ -9,12 +10,13 @@ export interface MainThreadHttpPageCalls {
   metrics(): Promise<{ readonly type: string; readonly text: string }>;
   jmx(query: JmxQuery): Promise<string>;
   conf(accept: string | undefined, name: string | undefined): ConfServletResponse;
+  slowTransfers(range: TimeRange): SlowOperation[];
   /** True after a namenode has registered this datanode. */
   isReady(): boolean;
 }
 
 /**
- * The routes /jmx, /conf, /metrics and /health of a worker.
+ * The routes /jmx, /conf, /metrics, /slow-operations and /health of a worker.
  * @param flight where this datanode serves Arrow Flight. Flight servers query the address in order to redirect readers
  */
 export function datanodeMonitoringRoutes(
@@ -35,6 +37,12 @@ export function datanodeMonitoringRoutes(
     app.get<{ Querystring: { name?: string } }>('/conf', async (request, reply) => {
       const { status, type, body } = await main.call('conf', request.headers.accept, request.query.name);
       return reply.code(status).header('Cache-Control', 'no-cache').type(type).send(body);
+    });
+    app.get<{ Querystring: { sinceMs?: string; untilMs?: string } }>('/slow-operations', async ({ query }, reply) => {
+      const [sinceMs, untilMs] = [Number(query.sinceMs ?? 0), Number(query.untilMs ?? Number.POSITIVE_INFINITY)];
+      if (!(sinceMs <= untilMs))
+        return reply.code(400).send({ message: 'sinceMs and untilMs must be a range of times' });
+      return reply.send({ operations: await main.call('slowTransfers', { sinceMs, untilMs }) });
     });
     app.get('/health', async (_request, reply) => {
       const ready = await main.call('isReady');

@@ -50,6 +50,7 @@ export {
   type UserAccessExplanation,
   type UserAccessQuery,
 } from './path-queries.js';
+export { type DaemonSlowOperation, findSlowCauses } from './slow-causes.js';
 export {
   filterVisiblePaths,
   findQuotas,

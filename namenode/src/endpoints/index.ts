@@ -32,6 +32,7 @@ export {
   requestBodySchema,
   stringSchema,
 } from './api/schemas/schema.js';
+export type { SlowOperationsReport } from './api/schemas/slow-operations.js';
 export type { ConsoleLiveUpdates } from './api/schemas/updates.js';
 export { consoleLiveUpdatesSchema, metricsHistorySchema } from './api/schemas/updates.js';
 export { parseQueryParameters } from './api/validation.js';

@@ -17,11 +17,11 @@ const CORE_ROUTES: RoutesByAccessLevel = {
   anybody: `/health /isActive /flight /openapi.json
     /auth/methods /auth/session /auth/oidc/start /auth/oidc/callback`,
   user: `/topology /fsck /events /auth/token
-    /api/v1/datanodes /api/v1/busiest /api/v1/access /api/v1/ok-to-stop
+    /api/v1/datanodes /api/v1/busiest /api/v1/access /api/v1/ok-to-stop /api/v1/slow-operations
     /api/v1/safemode /api/v1/refresh /api/v1/leader /api/v1/members /api/v1/members/new
     /api/v1/federation /api/v1/federation/owners /api/v1/federation/moves /api/v1/federation/cancel /api/v1/federation/follow`,
   status: '/ /plain /api/v1/me /api/v1/overview',
-  instrumentation: '/jmx /conf',
+  instrumentation: '/jmx /conf /slow-operations',
   metrics: '/metrics',
   handler: '/webhdfs/v1 /webhdfs/v1/* /kms/v1/*',
 };

@@ -70,6 +70,7 @@ export async function openMainHttpServices(
         return serveJmx(beans, undefined, query);
       },
       conf: (accept, name) => renderConfServlet(listEffectiveSettings(config, options), accept, name),
+      slowTransfers: (range) => data.slowTransfers.list(range),
       isReady: () => namenodes.namenodes.some((actor) => actor.isRegistered),
       namenodes: () => namenodes.namenodes.map(({ name, nameservice }) => ({ name, nameservice })),
       negotiate: (token) => (negotiate as NonNullable<typeof negotiate>)(token),

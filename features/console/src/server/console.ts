@@ -54,7 +54,7 @@ export function createConsoleEndpoints(api: AdminApi, options: ConsoleOptions): 
       ...s3KeyRoutes(service),
       ...undeleteRoutes(service),
       ...balanceRoutes(balancing, watcher),
-      ...monitoringRoutes({ watcher, activity, monitor, others }),
+      ...monitoringRoutes({ watcher, activity, monitor, others, slowCollector: api.slowCollector }),
     ],
     plugin(scope) {
       scope.addHook('onReady', () => monitor.start());

@@ -71,6 +71,8 @@ export async function openTestApiServer(
   const { api, complete } = openAdminApi({
     service: MSYNC_ONLY_SERVICE_STUB,
     misses: new RowMissScope(),
+    slowOperations: { list: () => [] },
+    pathOfBlock: () => undefined,
     clock: systemClock,
     view,
     group,

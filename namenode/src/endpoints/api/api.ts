@@ -25,6 +25,11 @@ import { federationRoutes } from './routes/federation.js';
 import type { OkToStopRouteOptions } from './routes/ok-to-stop.js';
 import { okToStopRoute } from './routes/ok-to-stop.js';
 import { overviewRoutes } from './routes/overview.js';
+import {
+  SlowOperationCollector,
+  type SlowOperationRouteOptions,
+  slowOperationsRoute,
+} from './routes/slow-operations.js';
 import type { TopCallsRouteOptions } from './routes/top-calls.js';
 import { mergePeerTopCalls, topCallsRoute } from './routes/top-calls.js';
 
@@ -33,6 +38,7 @@ export interface AdminApiOptions
     Omit<AdminRouteOptions, 'watcher'>,
     FederationRouteOptions,
     OkToStopRouteOptions,
+    SlowOperationRouteOptions,
     ChangeFeedEndpointOptions {
   readonly view: NamenodeStatusView;
   readonly watchGroup: (listener: () => void) => () => void;
@@ -51,6 +57,7 @@ export interface AdminApi
   readonly watcher: ClusterStateWatcher;
   /** The HTTP ports of the other namenodes. */
   readonly others: PeerHttpClient;
+  readonly slowCollector: SlowOperationCollector;
 }
 
 /** What an optional feature adds to the HTTP port. */
@@ -71,7 +78,8 @@ export function openAdminApi(options: AdminApiOptions) {
   const others = new PeerHttpClient(() => neighboursOf(group()), options.requestPeer);
   const isResponsive = async (address: string) => (await others.read(address, '/health')) !== undefined;
   const watcher = new ClusterStateWatcher({ ...options, isResponsive });
-  const api: AdminApi = { ...options, watcher, others };
+  const slowCollector = new SlowOperationCollector(options, watcher, others);
+  const api: AdminApi = { ...options, watcher, others, slowCollector };
   const readTopReport: TopCallsReportReader = async (minutes) =>
     (await mergePeerTopCalls({ ...options, others }, activity.calls.of(minutes), minutes)).report;
   const complete = (extensions: readonly ApiExtension[]) => {
@@ -82,6 +90,7 @@ export function openAdminApi(options: AdminApiOptions) {
       ...adminRoutes({ ...options, watcher }),
       explainAccessRoute(options.readAccess),
       topCallsRoute({ ...options, others }),
+      slowOperationsRoute(slowCollector),
       okToStopRoute(options, others),
       ...extensions.flatMap((each) => each.routes ?? []),
     ];

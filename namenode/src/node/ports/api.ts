@@ -1,4 +1,7 @@
 import { httpSchemeOf, namenodeOptions as options } from '@rfs/base/config';
+import { type BlockId, idFromText, isId } from '@rfs/base/ids';
+import { RowMiss } from '@rfs/base/store';
+import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import { checkDatanodesOkToStop, explainUserAccess, filterVisiblePaths } from '../../admin/index.js';
 import { findNamedDatanodes } from '../../blocks/index.js';
 import { ChangeFeedReader, internalCallContext } from '../../clients/index.js';
@@ -6,7 +9,7 @@ import { describeRaftGroup } from '../../consensus/peers/index.js';
 import { checkNotExcluded } from '../../datanodes/index.js';
 import type { AdminApiOptions } from '../../endpoints/index.js';
 import { openAdminApi } from '../../endpoints/index.js';
-import { oldestEventLogIndex } from '../../namespace/index.js';
+import { oldestEventLogIndex, pathOf } from '../../namespace/index.js';
 import type { Namenode } from './namenode.js';
 
 /** What the API shares with the other services of the HTTP port. */
@@ -20,6 +23,8 @@ export function adminApiOf(namenode: Namenode, { view, requestPeer, nameservices
     ...treeOptions(namenode),
     misses: core.machine.misses,
     checkState: core.checkState,
+    slowOperations: core.slowOperations,
+    pathOfBlock: (block) => pathOfBlock(core, block),
     feed: feedOf(namenode),
     view,
     requestPeer,
@@ -78,6 +83,14 @@ function treeOptions({ core: { machine, blocks }, running }: Namenode) {
     readAccess: (requester, query, done) =>
       explainUserAccess({ machine, scans, callers: running.callers }, requester, query, done),
   } satisfies Partial<AdminApiOptions>;
+}
+
+/** See `SlowOperationRouteOptions`. Also undefined if a remote store's cache does not have the file. */
+function pathOfBlock({ machine, blocks }: Namenode['core'], name: string): string | undefined {
+  const id = idFromText(/blk_(-?\d{1,19})_/.exec(name)?.[1] ?? '');
+  const block = isId(id) ? blocks.inspect(owningBlockId(id as BlockId)) : undefined;
+  const file = block && machine.misses.orMiss(() => machine.tree.byId(block.owner));
+  return file === undefined || file instanceof RowMiss ? undefined : pathOf(file);
 }
 
 function feedOf({ core: { machine }, running }: Namenode): AdminApiOptions['feed'] {

@@ -107,7 +107,7 @@ const CORE_COMMANDS: Readonly<Record<string, CommandEntry>> = {
   top: {
     group: 'admin',
     stability: 'stable',
-    summary: 'show the busiest users, jobs, operations and directories',
+    summary: 'show the busiest users, jobs, operations and directories, or the causes of slow operations',
     load: async () => (await import('./top.js')).topCommand,
   },
   throttle: {

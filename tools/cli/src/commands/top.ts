@@ -1,17 +1,21 @@
+import { systemClock } from '@rfs/base/system';
 import { fetchConsoleApiJson } from '@rfs/client/http';
-import type { TopActivityReport } from '@rfs/namenode/endpoints';
+import type { SlowOperationsReport, TopActivityReport } from '@rfs/namenode/endpoints';
 import yargs from 'yargs';
 import { takeGenericOptions } from '../hadoop/index.js';
 import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../options/index.js';
 import { formatTableLines } from '../text/index.js';
 import { DfsAdminClient } from './dfsadmin/index.js';
+import { formatSlowOperations, parseTimeOrAge } from './top-slow.js';
 
 const USAGE = `$0 [options]
 
 Shows the busiest users, jobs, operations and directories of all namenodes. Under load the numbers are sampled.
-"rfs throttle" limits a user's request rate.`;
+"rfs throttle" limits a user's request rate.
 
-/** `rfs top`: shows the busiest users, operations, jobs and directories of the last minutes. */
+With --slow, shows the slowest recent reads, writes and calls instead, and what has caused their delays.`;
+
+/** `rfs top`: shows the busiest users, operations, jobs and directories of the last minutes, or the slow operations. */
 export const topCommand = createCommand('rfs top', async (args, context) => {
   const { terminal } = context;
   const generic = takeGenericOptions(args);
@@ -19,18 +23,43 @@ export const topCommand = createCommand('rfs top', async (args, context) => {
     .usage(unwrapParagraphs(USAGE))
     .option('minutes', {
       type: 'number',
-      default: 5,
-      describe: 'Length of the time window in minutes, from 1 to 25',
+      describe: 'Length of the time window in minutes, from 1 to 25; by default 5',
     })
+    .option('slow', { type: 'boolean', describe: 'Show the slow operations and their causes' })
+    .option('since', {
+      type: 'string',
+      describe: 'With --slow: an age (12h) or a time (2026-05-17T02:30); by default 24h',
+    })
+    .option('until', { type: 'string', describe: 'With --slow: the end of the time range' })
+    .option('path', { type: 'string', describe: 'With --slow: only operations at or below this path' })
+    .option('user', { type: 'string', describe: 'With --slow: only operations of this user' })
+    .implies({ since: 'slow', until: 'slow', path: 'slow', user: 'slow' })
+    .conflicts('slow', 'minutes')
     .option('json', { type: 'boolean', describe: 'Print JSON' })
     .strict()
     .wrap(100);
   const found = await parseOptions('rfs top', parser, generic.rest, terminal);
   if (typeof found === 'number') return found;
-  if (!Number.isInteger(found.minutes)) throw new UsageError('--minutes must be an integer');
+  const { minutes = 5, since = '24h', until, path = '', user = '' } = found;
+  if (!Number.isInteger(minutes)) throw new UsageError('--minutes must be an integer');
+  if (path !== '' && !path.startsWith('/')) throw new UsageError('--path must be an absolute path');
   const { web } = new DfsAdminClient(generic, context);
-  const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${found.minutes}`)) as TopActivityReport;
-  terminal.out(generic.json || found.json ? `${JSON.stringify(busiest)}\n` : formatBusiest(busiest));
+  const isJson = generic.json || found.json;
+  if (found.slow) {
+    const nowMs = systemClock.nowMs();
+    const sinceMs = parseTimeOrAge('since', since, nowMs);
+    const untilMs = until === undefined ? Number.MAX_SAFE_INTEGER : parseTimeOrAge('until', until, nowMs);
+    if (untilMs < sinceMs) throw new UsageError('--until must not be before --since');
+    const query = new URLSearchParams({ sinceMs: String(sinceMs), untilMs: String(untilMs), path, user });
+    const slow = (await fetchConsoleApiJson(web, `/api/v1/slow-operations?${query}`)) as SlowOperationsReport;
+    terminal.out(isJson ? `${JSON.stringify(slow)}\n` : formatSlowOperations(slow, printable));
+    for (const daemon of slow.unreachable) {
+      terminal.err(`rfs top: the records of ${daemon} could not be read, so a cause there is not found\n`);
+    }
+    return 0;
+  }
+  const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${minutes}`)) as TopActivityReport;
+  terminal.out(isJson ? `${JSON.stringify(busiest)}\n` : formatBusiest(busiest));
   for (const address of busiest.unreachable) {
     terminal.err(`rfs top: the namenode at ${address} does not respond, so its calls are not counted\n`);
   }

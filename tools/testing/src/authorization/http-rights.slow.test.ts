@@ -26,7 +26,10 @@ const NAMENODE: readonly RouteRequiredRole[] = [
   ['/', 'stranger', 'GET /index.html'],
   ['/auth/session', 'stranger', 'DELETE /auth/session'],
   ...requiredRoleForGetRoutes('user', '/plain /topology /fsck /events /auth/token'),
-  ...requiredRoleForGetRoutes('user', prefixApiPaths('me overview datanodes busiest members/new access')),
+  ...requiredRoleForGetRoutes(
+    'user',
+    prefixApiPaths('me overview datanodes busiest slow-operations members/new access'),
+  ),
   ...requiredRoleForGetRoutes('superuser', prefixApiPaths('ok-to-stop')),
   ...requiredRoleForGetRoutes('user', prefixApiPaths('federation federation/owners')),
   ...superuserOnlyPostRoutes('federation/moves federation/cancel federation/follow'),
@@ -46,7 +49,7 @@ const JOURNAL_NODE: readonly RouteRequiredRole[] = [
 const DATANODE: readonly RouteRequiredRole[] = [
   ...JOURNAL_NODE,
   ...requiredRoleForGetRoutes('stranger', '/flight'),
-  ...requiredRoleForGetRoutes('superuser', '/jmx /conf'),
+  ...requiredRoleForGetRoutes('superuser', '/jmx /conf /slow-operations'),
 ];
 const KMS: readonly RouteRequiredRole[] = [...JOURNAL_NODE, ['/kms/v1/*', 'user', 'GET /kms/v1/keys/names']];
 

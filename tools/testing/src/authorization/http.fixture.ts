@@ -129,10 +129,10 @@ export const ROUTE_AUTHZ_CASES: AuthzCases = {
   ),
   '/api/v1/access': filtered((t) => httpGetRequest(`/api/v1/access?path=${t.dir}/${KNOWN_FILE_NAME}`)),
   ...noLeakAuthzCases(
-    `/ /plain /topology /jmx /conf /metrics ${prefixApiPaths('me overview datanodes busiest federation')}`,
+    `/ /plain /topology /jmx /conf /metrics ${prefixApiPaths('me overview datanodes busiest slow-operations federation')}`,
   ),
   ...exemptFromAuthzMatrix('Its operations are the rows of WebHDFS', '/webhdfs/v1 /webhdfs/v1/*'),
-  ...exemptFromAuthzMatrix(EXEMPT_NO_FILE_ACCESS, '/health /isActive /flight /openapi.json /kms/v1/*'),
+  ...exemptFromAuthzMatrix(EXEMPT_NO_FILE_ACCESS, '/health /isActive /flight /slow-operations /openapi.json /kms/v1/*'),
   ...exemptFromAuthzMatrix(
     EXEMPT_NO_FILE_ACCESS,
     '/auth/methods /auth/session /auth/oidc/start /auth/oidc/callback /auth/token',

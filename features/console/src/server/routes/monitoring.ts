@@ -1,5 +1,6 @@
+import { isFailure } from '@rfs/base/failure';
 import type { ActivityRecorder } from '@rfs/namenode/admin';
-import type { ClusterStateWatcher, PeerHttpClient } from '@rfs/namenode/endpoints';
+import type { AdminApi, ClusterStateWatcher, PeerHttpClient } from '@rfs/namenode/endpoints';
 import {
   API_PATH_PREFIX,
   type ApiRoute,
@@ -15,7 +16,7 @@ import { monitoringHistorySchema, timelineSchema } from '../contract/timeline.js
 import { fetchDaemonDetails, fetchDaemonDiagnostics, type MonitoredDaemon } from '../monitoring/daemons.js';
 import type { ClusterMonitor } from '../monitoring/monitor.js';
 
-export interface MonitoringRouteOptions {
+export interface MonitoringRouteOptions extends Pick<AdminApi, 'slowCollector'> {
   readonly watcher: ClusterStateWatcher;
   readonly activity: ActivityRecorder;
   readonly monitor: ClusterMonitor;
@@ -31,7 +32,13 @@ const NO_HISTORY = { stepMs: 0, startMs: 0, series: {} };
 const name = Type.String({ description: 'The name of a member, or ip:port of a datanode.' });
 
 /** Routes for the timeline and for individual nodes. */
-export function monitoringRoutes({ watcher, activity, monitor, others }: MonitoringRouteOptions): readonly ApiRoute[] {
+export function monitoringRoutes({
+  watcher,
+  activity,
+  monitor,
+  others,
+  slowCollector,
+}: MonitoringRouteOptions): readonly ApiRoute[] {
   return [
     defineGetRoute('/updates', {
       summary: 'The content of /events, for clients that cannot receive events.',
@@ -110,12 +117,12 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
     }),
     defineGetRoute('/support-bundle', {
       summary:
-        'For superusers: the state, timeline and charts of the cluster, with the metrics and settings of all members ' +
+        'For superusers: the state, timeline, charts and slow operations of the cluster, with the metrics and settings of all members ' +
         `and of ${BUNDLE_DATANODES} datanodes, unhealthy ones first. It has no secrets, logs or names of files.`,
       by: 'here',
       query: { node: Type.String({ default: '', description: 'A datanode to include in the bundle.' }) },
       reply: Type.Object({}, { additionalProperties: Type.Unknown() }),
-      run: async ({ caller, query }) => {
+      run: async ({ caller, identity, query }) => {
         if (!caller.superuserByRight) return superuserRefusal(caller.user);
         const { datanodes } = watcher.datanodes();
         const unhealthy = datanodes.filter((each) => each.state !== 'live' || each.failedVolumes > 0 || each.slow);
@@ -125,9 +132,15 @@ export function monitoringRoutes({ watcher, activity, monitor, others }: Monitor
         const targets = daemons().filter((each) => each.role !== 'datanode' || chosen.includes(each.name));
         const chart = (range: 'hour' | 'day' | 'month') =>
           activity.history.columns(range, watcher.nowMs, BUNDLE_POINTS);
+        const everything = { sinceMs: 0, untilMs: Number.MAX_SAFE_INTEGER, path: '', user: '' };
+        const slow = await slowCollector.collect({ caller, identity }, everything);
+        if (isFailure(slow)) return slow;
+        // A job's caller context may contain the name of a file.
+        const operations = slow.operations.map(({ path: _path, clientName: _name, ...rest }) => rest);
         return {
           overview: (await others.updates())?.overview ?? watcher.overview(),
           timeline: activity.timeline.events,
+          slowOperations: { ...slow, operations },
           datanodes,
           history: { hour: chart('hour'), day: chart('day'), month: chart('month') },
           daemons: await Promise.all(targets.map((daemon) => fetchDaemonDiagnostics(others, daemon))),
