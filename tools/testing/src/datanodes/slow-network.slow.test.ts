@@ -1,42 +1,18 @@
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { connect, createServer, type Server, type Socket } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Transform } from 'node:stream';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { DaemonProcess, dfsClientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { ADDRESS, RELAY, slowRelay } from './slow-relay.fixture.js';
 
 const MB = 1024 * 1024;
 /** Longer than what the buffers of the system take at once. */
 const FILE = new Uint8Array(24 * MB);
-/** The datanode has this address, and others reach it through a relay at the second one. */
-const ADDRESS = '127.0.0.2';
-const RELAY = '127.0.0.3';
 
 const settings = (given: Readonly<Record<string, string>>) =>
   Object.entries(given).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
-
-/** Passes data on to the datanode, at most 4 MB in a second. */
-async function slowRelay(port: number, sockets: Set<Socket>): Promise<Server> {
-  const server = createServer((from) => {
-    const to = connect(port, ADDRESS);
-    const throttle = new Transform({
-      transform(bytes: Buffer, _encoding, done) {
-        void sleep((1000 * bytes.length) / (4 * MB)).then(() => done(null, bytes));
-      },
-    });
-    for (const socket of [from, to]) {
-      sockets.add(socket);
-      socket.on('error', () => to.destroy()).on('close', () => from.destroy());
-    }
-    from.pipe(throttle).pipe(to).pipe(from);
-  });
-  await once(server.listen(port, RELAY), 'listening');
-  return server;
-}
 
 test('a datanode with a slow network is reported as slow', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-slow-'));
@@ -65,7 +41,7 @@ test('a datanode with a slow network is reported as slow', async () => {
     const found = async () => (await client.datanodeReport()).find(({ id }) => id.ipAddr === ADDRESS);
     await until('the datanode serves', async () => (await found()) !== undefined);
     const { id } = (await found())!;
-    relay = await slowRelay(id.xferPort, sockets);
+    relay = await slowRelay(id.xferPort, sockets, 4 * MB);
     assert.match((await report()).out, /Slow datanodes \(0\)/);
 
     // Either datanode of the first pair has measured the other one and the slow one then.
