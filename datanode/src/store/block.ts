@@ -1,4 +1,4 @@
-import { type BlockId, type GenerationStamp, idToText } from '@rfs/base/ids';
+import { type BlockId, type GenerationStamp, idToText, isId } from '@rfs/base/ids';
 
 /** A block with the fields that identify it on the wire (ExtendedBlockProto). */
 export interface Block {
@@ -8,7 +8,7 @@ export interface Block {
   readonly lengthBytes: number;
 }
 
-/** The text of a block as HDFS prints it, for messages that people and tests read. */
+/** The text of a block as HDFS prints it, for messages that people and tests read. An id that is out of range is `?`. */
 export function formatBlock(block: Block): string {
-  return `${block.poolId}:blk_${idToText(block.blockId)}_${block.generationStamp}`;
+  return `${block.poolId}:blk_${isId(block.blockId) ? idToText(block.blockId) : '?'}_${block.generationStamp}`;
 }

@@ -1,5 +1,4 @@
 /** The calls from a worker to the main thread. None of them is made per packet. */
-
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import type { SlowOperation } from '@rfs/base/slow-operations';
 import type { DatanodeInfoProto, ShortCircuitShmIdProto, ShortCircuitShmSlotProto } from '@rfs/protocol/messages';

@@ -2,7 +2,6 @@ import type { Codec } from '@rfs/base/bytes';
 import { FairWorkQueue } from '@rfs/base/collections';
 import { acceptedConnections, FairConnectionLimit } from '@rfs/base/connections';
 import { FailureError } from '@rfs/base/failure';
-import { isId } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
 import {
   BlockOpResponseProto,
@@ -258,7 +257,7 @@ export class TransferServer {
     // A refusal is a normal response, so its stack trace is not needed.
     const reason = error instanceof FailureError ? error.message : error;
     const requested = this.serving.get(connection)?.block;
-    const block = requested && isId(requested.blockId) ? formatBlock(blockFromProto(requested)) : undefined;
+    const block = requested && formatBlock(blockFromProto(requested));
     const facts = { client, block, error: reason };
     if (error instanceof ConnectionLost) service.log.debug('a transfer ended early', facts);
     else service.log.info('a block transfer failed', facts);

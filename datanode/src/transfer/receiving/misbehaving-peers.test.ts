@@ -119,3 +119,9 @@ test('a write with a block id or generation stamp that is invalid in a file name
   assert.deepEqual([node.store.view(Number.NaN as BlockId), node.store.view(1 as BlockId)], [null, null]);
   await node.end();
 });
+
+test('a read with a block id that is out of range is refused', async (t) => {
+  const node = await TransferTestDatanode.start();
+  t.after(() => node.end());
+  assert.equal((await readTestBlock(client, node.port, testBlock(2 ** 60), 0, 1)).status, Status.ERROR);
+});
