@@ -44,7 +44,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '3' },
     seconds: { type: 'string', default: '3' },
     /** Seconds of `mix` after the start, in which each worker thread compiles its own code. Each row has a further warm-up of one round. */
-    'warm-up': { type: 'string', default: '10' },
+    'warm-up': { type: 'string', default: '30' },
     clients: { type: 'string', default: '1000' },
     datanodes: { type: 'string', default: '100' },
     /** The number of files before the first row. The default gives each client one full directory. */
