@@ -67,8 +67,9 @@ export interface AuthenticatorOptions {
   readonly authorize?: ProxyUserAuthorizer | undefined;
   /** Addresses of HTTP proxies whose X-Forwarded-For header is trusted (hadoop.proxyservers). */
   readonly proxyServers?: ReadonlySet<string>;
-  /** Who may read instrumentation. Without it every user may. */
+  /** Without it nobody is an administrator. */
   readonly isAdministrator?: ((identity: Identity) => Promise<boolean | Failure>) | undefined;
+  readonly instrumentationRequiresAdmin?: boolean;
   readonly anonymousMetrics?: boolean;
   /** Undefined in an insecure cluster. */
   readonly ways?: HttpAuthMethods | undefined;

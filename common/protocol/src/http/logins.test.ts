@@ -205,6 +205,14 @@ test('instrumentation endpoints can be restricted to administrators', async (t) 
   assert.deepEqual(await Promise.all(statuses), [403, 200, 200, 200]);
 });
 
+test('the slow transfers of a datanode are only for administrators, even if instrumentation is not', async (t) => {
+  const { request } = await openSecureTestServer(t);
+  const status = async (path: string, user: string) => (await request(path, bearer(createTestToken(user)))).status;
+  assert.equal(await status('/jmx', 'ann'), 200);
+  assert.equal(await status('/slow-operations', 'ann'), 403);
+  assert.equal(await status('/slow-operations', 'hdfs'), 200);
+});
+
 test('a server with a route that is not in the access control table does not start', async () => {
   const plugin: HttpPlugin = (scope) => void scope.get('/new', () => 'secret');
   const options = { http: { host: '127.0.0.1', port: 0 }, logger: silentLogger, plugins: [plugin] };

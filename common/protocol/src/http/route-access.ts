@@ -6,9 +6,17 @@
  *   checked only against this namenode's own state.
  * - `instrumentation`: like `status`, or only for administrators (hadoop.security.instrumentation.requires.admin).
  * - `metrics`: like `instrumentation`, unless rfs.http.metrics.anonymous is set.
+ * - `administrator`: like `status`, but always only for administrators.
  * - `handler`: the handler authenticates the caller itself, because it has its own error format.
  */
-export type RouteAccessLevel = 'anybody' | 'user' | 'status' | 'instrumentation' | 'metrics' | 'handler';
+export type RouteAccessLevel =
+  | 'anybody'
+  | 'user'
+  | 'status'
+  | 'instrumentation'
+  | 'metrics'
+  | 'administrator'
+  | 'handler';
 
 /** The routes with each kind of access, separated by white space. */
 export type RoutesByAccessLevel = Readonly<Partial<Record<RouteAccessLevel, string>>>;
@@ -21,8 +29,9 @@ const CORE_ROUTES: RoutesByAccessLevel = {
     /api/v1/safemode /api/v1/refresh /api/v1/leader /api/v1/members /api/v1/members/new
     /api/v1/federation /api/v1/federation/owners /api/v1/federation/moves /api/v1/federation/cancel /api/v1/federation/follow`,
   status: '/ /plain /api/v1/me /api/v1/overview',
-  instrumentation: '/jmx /conf /slow-operations',
+  instrumentation: '/jmx /conf',
   metrics: '/metrics',
+  administrator: '/slow-operations',
   handler: '/webhdfs/v1 /webhdfs/v1/* /kms/v1/*',
 };
 

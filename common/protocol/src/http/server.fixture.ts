@@ -69,7 +69,8 @@ export async function openSecureTestServer(t: TestContext, more: Record<string, 
     reply.raw.write('more follows');
   };
   const plugin: HttpPlugin = (scope) => {
-    for (const url of ['/api/v1/me', '/jmx', '/metrics']) scope.all(url, (each) => httpLoginOf(each).identity);
+    for (const url of ['/api/v1/me', '/jmx', '/metrics', '/slow-operations'])
+      scope.all(url, (each) => httpLoginOf(each).identity);
     scope.get('/events', stream);
     scope.get('/fsck', { config: FINITE_TRANSFER }, stream);
   };

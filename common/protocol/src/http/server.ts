@@ -194,12 +194,10 @@ async function admit(
   );
   if (isFailure(login)) return login;
   authenticator.endWithLogin(login, reply.raw, 'isFiniteTransfer' in request.routeOptions.config);
-  const { isAdministrator } = authenticator.options;
-  const isAllowed =
-    access === 'user' ||
-    access === 'status' ||
-    isAdministrator === undefined ||
-    (await isAdministrator(login.identity));
+  const { isAdministrator, instrumentationRequiresAdmin } = authenticator.options;
+  const isInstrumentation = access === 'instrumentation' || access === 'metrics';
+  const isRestricted = access === 'administrator' || (isInstrumentation && instrumentationRequiresAdmin === true);
+  const isAllowed = !isRestricted || (await isAdministrator?.(login.identity));
   if (isAllowed === true) return awaitAdmission?.(login.identity, () => request.raw.socket.destroyed);
   if (isFailure(isAllowed)) return isAllowed;
   const text = `User ${login.identity.user} is unauthorized to access this page; see dfs.cluster.administrators`;

@@ -67,7 +67,8 @@ export function openAuthenticator(config: Config, deps: AuthenticatorDeps): Http
     staticUser: config.get(webOptions.staticWebUser),
     authorize: deps.authorize,
     proxyServers: new Set(config.get(options.proxyServers)),
-    isAdministrator: config.get(options.instrumentationRequiresAdmin) ? isAdministrator : undefined,
+    isAdministrator,
+    instrumentationRequiresAdmin: config.get(options.instrumentationRequiresAdmin),
     anonymousMetrics: config.get(options.anonymousMetrics),
     ways: isSecure(config)
       ? waysOf(config, deps, oidc && new OidcProvider(oidc, rule, groupsOf, deps.clock, new HttpConnections(config)))
