@@ -41,3 +41,11 @@ test('a forwarded call is followed to the leader, and to a journal that was slow
     1,
   ]);
 });
+
+test('concurrent forwarded calls of one client count once each', () => {
+  const calls = ['/a', '/b', '/c'].flatMap((path) => [
+    slow('nn1', 'leader', 2100, { path }),
+    slow('nn2', 'handler', 2000, { path }),
+  ]);
+  assert.deepEqual(causesOf(calls), [['the handler of create on nn2 took 2.0 s', 3]]);
+});

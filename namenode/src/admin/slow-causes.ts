@@ -41,9 +41,9 @@ const SUBJECTS: Record<StepName, (operation: DaemonSlowOperation) => string> = {
 };
 
 /** The key under which an operation is found by those that may have waited for it. */
-function keyOf({ operation, daemon, block, user, client }: DaemonSlowOperation): string {
+function keyOf({ operation, daemon, block, user, client, path }: DaemonSlowOperation): string {
   if (operation === 'journalWrite') return operation;
-  return block === undefined ? `${operation} ${user} ${client}` : `${operation} ${daemon} ${block}`;
+  return block === undefined ? `${operation} ${user} ${client} ${path}` : `${operation} ${daemon} ${block}`;
 }
 
 /** The key of the operations that this one has waited for; undefined if its cause is local. */
