@@ -6,7 +6,7 @@ import { takeGenericOptions } from '../hadoop/index.js';
 import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../options/index.js';
 import { formatTableLines } from '../text/index.js';
 import { DfsAdminClient } from './dfsadmin/index.js';
-import { formatSlowOperations, parseTimeOrAge } from './top-slow.js';
+import { formatSlowOperations, slowOperationsQuery } from './top-slow.js';
 
 const USAGE = `$0 [options]
 
@@ -28,29 +28,27 @@ export const topCommand = createCommand('rfs top', async (args, context) => {
     .option('slow', { type: 'boolean', describe: 'Show the slow operations and their causes' })
     .option('since', {
       type: 'string',
-      describe: 'With --slow: an age (12h) or a time (2026-05-17T02:30); by default 24h',
+      describe: 'With --slow: an age (12h) or a time (2026-05-17T02:30); by default 24h before --until',
     })
-    .option('until', { type: 'string', describe: 'With --slow: the end of the time range' })
+    .option('until', { type: 'string', describe: 'With --slow: the end of the time range; by default now' })
     .option('path', { type: 'string', describe: 'With --slow: only operations at or below this path' })
     .option('user', { type: 'string', describe: 'With --slow: only operations of this user' })
-    .implies({ since: 'slow', until: 'slow', path: 'slow', user: 'slow' })
     .conflicts('slow', 'minutes')
     .option('json', { type: 'boolean', describe: 'Print JSON' })
     .strict()
     .wrap(100);
   const found = await parseOptions('rfs top', parser, generic.rest, terminal);
   if (typeof found === 'number') return found;
-  const { minutes = 5, since = '24h', until, path = '', user = '' } = found;
+  const { minutes = 5 } = found;
   if (!Number.isInteger(minutes)) throw new UsageError('--minutes must be an integer');
-  if (path !== '' && !path.startsWith('/')) throw new UsageError('--path must be an absolute path');
+  for (const option of ['since', 'until', 'path', 'user'] as const) {
+    if (found[option] !== undefined && !found.slow) throw new UsageError(`--${option} requires --slow`);
+    if (Array.isArray(found[option])) throw new UsageError(`--${option} may be given only once`);
+  }
   const { web } = new DfsAdminClient(generic, context);
   const isJson = generic.json || found.json;
   if (found.slow) {
-    const nowMs = systemClock.nowMs();
-    const sinceMs = parseTimeOrAge('since', since, nowMs);
-    const untilMs = until === undefined ? Number.MAX_SAFE_INTEGER : parseTimeOrAge('until', until, nowMs);
-    if (untilMs < sinceMs) throw new UsageError('--until must not be before --since');
-    const query = new URLSearchParams({ sinceMs: String(sinceMs), untilMs: String(untilMs), path, user });
+    const query = slowOperationsQuery(found, systemClock.nowMs());
     const slow = (await fetchConsoleApiJson(web, `/api/v1/slow-operations?${query}`)) as SlowOperationsReport;
     terminal.out(isJson ? `${JSON.stringify(slow)}\n` : formatSlowOperations(slow, printable));
     for (const daemon of slow.unreachable) {
@@ -86,5 +84,5 @@ function formatBusiest({ users, jobs, operations, directories, throttles }: TopA
  * sequences.
  */
 function printable(name: string): string {
-  return name.replace(/\p{Cc}/gu, '?');
+  return name.replace(/[\p{Cc}\p{Bidi_Control}]/gu, '?');
 }

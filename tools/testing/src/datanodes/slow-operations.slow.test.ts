@@ -122,11 +122,12 @@ test('a slow disk is named, and only those who may see the file get its path', a
     () => void stall(0),
   );
   assert.deepEqual(await causes('--path', '/private'), [`the disk on ${datanode(3).data}:${disks[0]}`]);
-  assert.match(await rfs(['top', '--slow', '--since', '1h']), /writeBlock +\S+ +\/private\/disk +the disk/);
+  assert.match(await rfs(['top', '--slow', '--since', '1h']), /writeBlock +\S+ +the disk .* \/private\/disk\n/);
   const log = readFileSync(join(root, 'cluster/logs/datanode3.log'), 'utf8');
   assert.match(log, /"block":"\S+:blk_.*Slow BlockReceiver write data to disk/);
   assert.deepEqual((await report([], { HADOOP_USER_NAME: 'mallory' })).operations, []);
   assert.deepEqual((await report(['--user', 'mallory'])).operations, []);
+  assert.equal((await fetch(`http://${datanode(3).http}/slow-operations?user.name=mallory`)).status, 403);
   const bundle = await (
     await fetch(`${cluster.description.webhdfs}/api/v1/support-bundle?user.name=${userInfo().username}`)
   ).text();
