@@ -6,10 +6,11 @@ import { HARequestSource } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
 import { hadoopClassPath } from './apache.js';
-import { freePort, runProgram, waitForPort } from './processes.js';
+import { freePort, runProgram, sleep, waitForPort } from './processes.js';
 import type { QuorumCluster, QuorumDaemon } from './quorum.js';
 
 const NAMENODE = 'org.apache.hadoop.hdfs.server.namenode.NameNode';
+const START_POLL_MS = 200;
 const JOURNAL_NODE = 'org.apache.hadoop.hdfs.qjournal.server.JournalNode';
 const JOURNAL_NODES = 3;
 /**
@@ -68,7 +69,6 @@ export async function startApacheQuorum(
     children.push(namenode);
     await waitForPort(rpc);
     await activate(rpc);
-    await activate(rpc);
     return { name: 'apache', active: { pid: namenode.pid as number, rpc }, others, stop };
   } catch (error) {
     await stop();
@@ -76,11 +76,19 @@ export async function startApacheQuorum(
   }
 }
 
-/** The same call as `haadmin -transitionToActive`. */
+/** The same call as `haadmin -transitionToActive`. A namenode opens its port before it accepts calls. */
 async function activate(rpc: string): Promise<void> {
   const operator = await LoadConnection.open(rpc, protocols.haService, userInfo().username);
-  await operator.call('transitionToActive', { reqInfo: { reqSource: HARequestSource.REQUEST_BY_USER } });
-  operator.close();
+  try {
+    await operator.call('transitionToActive', { reqInfo: { reqSource: HARequestSource.REQUEST_BY_USER } });
+    return;
+  } catch (error) {
+    if (!(error as Error).message.includes('still not started')) throw error;
+  } finally {
+    operator.close();
+  }
+  await sleep(START_POLL_MS);
+  await activate(rpc);
 }
 
 function configure(conf: string, properties: Readonly<Record<string, string>>): string {
