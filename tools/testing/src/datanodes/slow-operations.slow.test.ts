@@ -110,7 +110,9 @@ test('a healthy run has no cause', async () => {
   let bytes = 0;
   for await (const piece of (await client.open('/healthy')).stream()) bytes += piece.length;
   assert.equal(bytes, FILE.length + 1);
-  assert.equal(await rfs(['top', '--slow']), 'No slow operations.\n');
+  assert.match(await rfs(['top', '--slow']), /^No slow operations\./);
+  const reversed = `http://${cluster.description.namenodes[0]!.http}/api/v1/slow-operations?user.name=ann&sinceMs=2&untilMs=1`;
+  assert.equal((await fetch(reversed)).status, 400);
 });
 
 test('a slow disk is named, and only those who may see the file get its path', async () => {

@@ -16,6 +16,7 @@ const PARALLEL_REQUESTS = 32;
 /** The limit of the records from all datanodes together. It bounds the time for which a request occupies this thread. */
 const MAX_TRANSFERS = 10_000;
 const SHOWN = 100;
+const TIME_BOUNDS = { minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
 const responseSchema = Type.Object({ operations: Type.Array(slowOperationSchema) });
 
 export interface SlowOperationRouteOptions extends Pick<TopCallsRouteOptions, 'findKnown'> {
@@ -137,14 +138,15 @@ export function slowOperationsRoute(collector: SlowOperationCollector): ApiRoute
       'Paths that the caller cannot see are omitted.',
     by: 'here',
     query: {
-      sinceMs: Type.Integer({ minimum: 0, default: 0, description: 'Start of the time range, in ms since 1970.' }),
-      untilMs: Type.Integer({ minimum: 0, default: Number.MAX_SAFE_INTEGER, description: 'End of the time range.' }),
+      sinceMs: Type.Integer({ ...TIME_BOUNDS, default: 0, description: 'Start of the time range, in ms since 1970.' }),
+      untilMs: Type.Integer({ ...TIME_BOUNDS, default: TIME_BOUNDS.maximum, description: 'End of the time range.' }),
       path: Type.String({ default: '', description: 'Only the operations at or below this path.' }),
       user: Type.String({ default: '', description: 'Only the operations of this user.' }),
     },
     reply: slowOperationsSchema,
     run: (request) => {
       const { caller, query } = request;
+      if (query.untilMs < query.sinceMs) return failure('IllegalArgumentException', 'untilMs is before sinceMs');
       if (request.isForwarded) return collector.collectOwn(caller, query);
       if (caller.superuser) return collector.collect(request, query);
       if (isServingUser) return failure('RetriableException', 'Another request for slow operations is running');
