@@ -11,6 +11,7 @@ import type { QuorumCluster, QuorumDaemon } from './quorum.js';
 
 const NAMENODE = 'org.apache.hadoop.hdfs.server.namenode.NameNode';
 const START_POLL_MS = 200;
+const START_ATTEMPTS = 100;
 const JOURNAL_NODE = 'org.apache.hadoop.hdfs.qjournal.server.JournalNode';
 const JOURNAL_NODES = 3;
 /**
@@ -77,18 +78,18 @@ export async function startApacheQuorum(
 }
 
 /** The same call as `haadmin -transitionToActive`. A namenode opens its port before it accepts calls. */
-async function activate(rpc: string): Promise<void> {
+async function activate(rpc: string, attempt = 1): Promise<void> {
   const operator = await LoadConnection.open(rpc, protocols.haService, userInfo().username);
   try {
     await operator.call('transitionToActive', { reqInfo: { reqSource: HARequestSource.REQUEST_BY_USER } });
     return;
   } catch (error) {
-    if (!(error as Error).message.includes('still not started')) throw error;
+    if (attempt === START_ATTEMPTS) throw error;
   } finally {
     operator.close();
   }
   await sleep(START_POLL_MS);
-  await activate(rpc);
+  await activate(rpc, attempt + 1);
 }
 
 function configure(conf: string, properties: Readonly<Record<string, string>>): string {
