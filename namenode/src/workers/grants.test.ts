@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { StoreCorruption } from '@rfs/base/store';
 import type { GetFileInfoResponseProto } from '@rfs/protocol/messages';
 import { CommandKind, LogCommandEncoder } from '../namespace/index.js';
 import { type TestGroupNamenode, TestNamenodeGroup } from '../node/group.fixture.js';
@@ -115,4 +116,24 @@ test('a worker that is far behind gets no more rows, and starts over when it has
   assert.equal(stat(threads, '/a')(), 'relayed');
   group.clock.advance(500);
   assert.equal(stat(threads, '/a')(), 'found');
+});
+
+test('a worker that cannot open the store drops its rows, and relays its reads until it can', () => {
+  const group = new TestNamenodeGroup();
+  const threads = new NamenodeWorker(group.node(1));
+  const tick = (): void => {
+    group.clock.advance(1000);
+    threads.exchangeMessages();
+  };
+  mkdir(group.node(1), '/a');
+  assert.equal(stat(threads, '/a')(), 'found');
+  threads.openError = new StoreCorruption('a page is unreadable');
+  tick();
+  mkdir(group.node(1), '/b');
+  assert.equal(stat(threads, '/b')(), 'relayed');
+  tick();
+  threads.openError = undefined;
+  tick();
+  tick();
+  assert.equal(stat(threads, '/b')(), 'found');
 });

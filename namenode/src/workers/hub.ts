@@ -3,11 +3,9 @@ import type { RecordChannel } from '@rfs/base/threads';
 import { isRowForFollowers } from '../namespace/index.js';
 import { type ConnectionCheck, WorkerLink, type WorkerLinkDeps } from './link.js';
 
-export type WorkerHubDeps = WorkerLinkDeps;
-
 /** The main thread's side of all workers. It sends them the rows of each batch, and never waits for them. */
 export class WorkerHub {
-  private readonly deps: WorkerHubDeps;
+  private readonly deps: WorkerLinkDeps;
   private readonly links = new Set<WorkerLink>();
   /** The rows since `index`. */
   private readonly rows = new ByteWriter();
@@ -16,7 +14,7 @@ export class WorkerHub {
   /** The store that the workers follow; undefined while they follow none. */
   private location: string | undefined = undefined;
 
-  constructor(deps: WorkerHubDeps) {
+  constructor(deps: WorkerLinkDeps) {
     this.deps = deps;
   }
 

@@ -1,6 +1,7 @@
 // Worker threads that serve the frequent reads as followers of the main thread
 // (docs/explanation/decisions/namenodes/worker-threads.md). Nothing here knows of threads or sockets.
 
-export { WorkerHub, type WorkerHubDeps } from './hub.js';
+export { WorkerHub } from './hub.js';
+export type { WorkerLinkDeps } from './link.js';
 export { WORKER_METHODS, type WorkerMethod } from './records.js';
 export { WorkerReads } from './worker-reads.js';

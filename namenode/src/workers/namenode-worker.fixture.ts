@@ -10,6 +10,8 @@ export class NamenodeWorker {
   readonly worker: TestWorker;
   /** The time that each successful read takes. */
   readMs = 0;
+  /** Makes each attempt to open a view of the store fail. */
+  openError: Error | undefined;
   private readonly node: TestGroupNamenode;
   private readonly events: (() => void)[] = [];
   private durable: StoreSnapshot;
@@ -21,7 +23,8 @@ export class NamenodeWorker {
     const later = (event: () => void) => void this.events.push(event);
     const thread: TestThread = { clock: node.cluster.clock, defer: later, deliver: later };
     const open = (): StoreSnapshot => {
-      const { durable } = this;
+      const { durable, openError } = this;
+      if (openError !== undefined) throw openError;
       return { get: (key) => durable.get(key), range: (...range) => durable.range(...range), close() {} };
     };
     const hub = services.openWorkerHub({ location: () => 'memory', flush: () => this.flushStore() }, () => {});

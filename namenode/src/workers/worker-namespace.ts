@@ -32,7 +32,9 @@ export interface WorkerNamespaceDeps {
 export class WorkerNamespace {
   readonly misses = new RowMissScope();
   private readonly deps: WorkerNamespaceDeps;
-  private followed: { readonly store: FollowerStore; readonly namespace: FollowerNamespace } | undefined;
+  private followed:
+    | { readonly location: string; readonly store: FollowerStore; readonly namespace: FollowerNamespace }
+    | undefined;
   private opened: ReadOnlyNamespace | undefined;
   private reopensAfterMs = 0;
   private unacknowledgedBytes = 0;
@@ -41,7 +43,10 @@ export class WorkerNamespace {
   constructor(deps: WorkerNamespaceDeps) {
     const { channel } = deps;
     this.deps = deps;
-    channel.on(WorkerRecord.FOLLOW, (reader) => this.follow(reader.varint64(), channel.attached<string | undefined>()));
+    channel.on(WorkerRecord.FOLLOW, (reader) => {
+      this.follow(reader.varint64(), channel.attached<string | undefined>());
+      this.renewView();
+    });
     channel.on(WorkerRecord.ROWS, (reader) => {
       const index = reader.varint64();
       const rows = reader.bytes(reader.varint32());
@@ -94,8 +99,8 @@ export class WorkerNamespace {
 
   /** Must be called a few times a second. See `FollowerStore.renewView`. */
   renewView(): void {
-    const store = this.followed?.store;
-    if (store === undefined) return;
+    if (this.followed === undefined) return;
+    const { location, store } = this.followed;
     try {
       store.renewView();
       this.isFailing = false;
@@ -103,6 +108,9 @@ export class WorkerNamespace {
       // Exiting would close the worker's connections, and its replacement would fail in the same way.
       if (!this.isFailing) this.deps.logger.error('a worker cannot open the newest state of the store', { error });
       this.isFailing = true;
+      // The changed rows would accumulate without a limit. Calls are relayed until a new view can be opened.
+      this.follow(store.index, location);
+      return;
     }
     if (store.wantsFlush) this.deps.channel.send(WorkerRecord.FLUSH);
   }
@@ -121,7 +129,6 @@ export class WorkerNamespace {
       index,
       (view) => readLastAppliedPosition(view).index,
     );
-    this.followed = { store, namespace: new FollowerNamespace(store, this.deps.maxDirectories) };
-    this.renewView();
+    this.followed = { location, store, namespace: new FollowerNamespace(store, this.deps.maxDirectories) };
   }
 }

@@ -19,7 +19,7 @@ import type { FederationLayer } from '../../federation/index.js';
 import type { StateMachine } from '../../namespace/index.js';
 import { readUserRateLimits } from '../../routing/index.js';
 import { CooperativeScheduler } from '../../runtime/index.js';
-import { WorkerHub, type WorkerHubDeps } from '../../workers/index.js';
+import { WorkerHub, type WorkerLinkDeps } from '../../workers/index.js';
 import { CallPath } from './call-path.js';
 import {
   type ActiveLayer,
@@ -197,7 +197,7 @@ export class Services {
   }
 
   /** Prepares the main thread for worker threads. */
-  openWorkerHub(store: WorkerHubDeps['store'], onCall: WorkerHubDeps['onCall']): WorkerHub {
+  openWorkerHub(store: WorkerLinkDeps['store'], onCall: WorkerLinkDeps['onCall']): WorkerHub {
     const { machine, clock, callers, audit } = this.deps;
     const { callQueue, router } = this.routing;
     const { replicas, accessTimes } = this.clients;
