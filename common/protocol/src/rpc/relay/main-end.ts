@@ -39,7 +39,7 @@ export class RelayMainEnd {
     channel.on(RelayRecord.LONG_FRAME_BEGUN, (reader) => {
       const socket = socketOf(reader);
       const frameBytes = reader.varint32();
-      socket?.connection.authorizeLongFrame(frameBytes, socket.proceed);
+      socket?.connection.authorizer.authorizeLongFrame(frameBytes, socket.proceed);
     });
     channel.on(RelayRecord.ACTIVE, (reader) => {
       const socket = socketOf(reader);
@@ -67,7 +67,7 @@ export class RelayMainEnd {
    */
   admit(connectionId: number, method: RpcMethodEntry, nowMs: number): Identity | undefined {
     const connection = this.sockets.get(connectionId)?.connection;
-    return connection?.admitsAtOnce(method, nowMs) ? connection.identity : undefined;
+    return connection?.authorizer.admitsAtOnce(method, nowMs) ? connection.identity : undefined;
   }
 
   /** The worker is lost, and its sockets are closed. */

@@ -1,16 +1,12 @@
-import { type ByteWriter, MalformedBytes } from '@rfs/base/bytes';
+import type { ByteWriter } from '@rfs/base/bytes';
 import { RingBuffer } from '@rfs/base/collections';
-import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { javaClassOf } from '../../exceptions/index.js';
 import {
   RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode,
   RpcKindProto,
   type RpcSaslProto,
 } from '../../messages/index.js';
-import { SaslError } from '../../sasl/index.js';
 import type { Identity } from '../../service/index.js';
-import type { FailedLogin, ServiceCaller } from '../../users/index.js';
 import { CALL_ID_CONNECTION_CONTEXT, CALL_ID_NONE, CALL_ID_PING, CALL_ID_SASL, NO_RETRY_COUNT } from '../constants.js';
 import { FrameReader } from '../frames.js';
 import {
@@ -22,18 +18,17 @@ import {
   type PortAuthRequirements,
   type SaslLogin,
   ServerHandshake,
-  unauthorizedRefusal,
   writeSaslResponse,
 } from '../handshake/index.js';
 import { RequestHeaderView } from '../headers.js';
-import type { ConnectionRelay, RelayingConnection, RelayWorkerEnd } from '../relay/worker-end.js';
+import type { ConnectionRelay } from '../relay/worker-end.js';
 import type { RpcSocket, RpcSocketEvents } from '../rpc-socket.js';
 import { SendBuffer } from '../send-buffer.js';
-import { type AuthorizationContext, type CallDenial, CallerRights, DEFAULT_FRAME_BYTES } from './authorization.js';
 import type { RpcMethodEntry } from './call.js';
+import { type AuthorizedConnection, type AuthorizerContext, ConnectionAuthorizer } from './connection-authorizer.js';
+import { refuseConnection } from './connection-refusal.js';
 import { CallDispatcher, type CallTransport, type DispatchContext } from './dispatcher.js';
 import { type FlowContext, FlowControl } from './flow-control.js';
-import { TransferGrace } from './transfer-grace.js';
 
 /** The memory of a waiting frame apart from its bytes. */
 const HELD_FRAME_BYTES = 256;
@@ -41,25 +36,21 @@ const HELD_FRAME_BYTES = 256;
 const MAX_WORKER_FRAME_BYTES = 4096;
 
 /** What a connection needs of its server. `RpcServer` documents the members. */
-export interface RpcServerContext extends FlowContext, AuthorizationContext, DispatchContext {
-  readonly clock: Clock;
+export interface RpcServerContext extends FlowContext, AuthorizerContext, DispatchContext {
   readonly logins: LoginQueues;
-  readonly relay: RelayWorkerEnd | undefined;
-  authorize(caller: ServiceCaller, done: (refusal: Failure | undefined) => void): void;
-  loginFailed(login: Omit<FailedLogin, 'protocol'>, connection: RpcConnection): void;
   atEndOfIteration(connection: RpcConnection): void;
   arrived(connection: RpcConnection, user: string): void;
-  malformed(connection: RpcConnection, message: string): void;
   forget(connection: RpcConnection): void;
 }
 
 /**
- * The connection of one client (Server.Connection). It splits the input into frames, runs the handshake, and authorizes
- * each call before `CallDispatcher` decodes it. If its bytes break the rules, this connection is closed, and no other
+ * The connection of one client (Server.Connection). It splits the input into frames, runs the handshake, and passes
+ * each call to `ConnectionAuthorizer`, before `CallDispatcher` decodes it.
+ * If its bytes break the rules, this connection is closed, and no other
  * client is affected. A connection of a worker thread leaves the authorization, and most calls, to a second object in
  * the main thread (`relay/records.ts`).
  */
-export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingConnection {
+export class RpcConnection implements RpcSocketEvents, CallTransport, AuthorizedConnection {
   readonly clientAddress: string;
   readonly clientPort: number;
   /** The caller. The user is empty until the connection context has been accepted. */
@@ -71,6 +62,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
   lastActiveMs: number;
   readonly header = new RequestHeaderView();
   readonly handshake: ServerHandshake;
+  readonly authorizer: ConnectionAuthorizer;
   readonly flow: FlowControl;
   readonly calls: CallDispatcher;
   readonly sendBuffer: SendBuffer;
@@ -79,14 +71,6 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
   private readonly wire: RpcSocket;
   private readonly admission: PortAuthRequirements;
   private readonly frames: FrameReader;
-  /** Undefined until the connection context has been accepted. */
-  private rights: CallerRights | undefined = undefined;
-  /** The length up to which the unfinished frame is known to be allowed. */
-  private allowedFrameBytes = DEFAULT_FRAME_BYTES;
-  /** True while a decision about the caller waits for a group lookup. */
-  private isDeciding = false;
-  /** The decision for the first held frame, which has waited for it. */
-  private verdict: { readonly denial: CallDenial | undefined } | undefined = undefined;
   /** Frames that were read, and wait for a decision or until the client has read its responses. */
   private readonly held = new RingBuffer<Buffer>();
   private heldFrameBytes = 0;
@@ -111,6 +95,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
     this.identity = { user: '', realUser: undefined, authMethod: 'SIMPLE', clientAddress: this.clientAddress };
     this.handshake = new ServerHandshake(admission, server.logins.of(this));
     this.frames = new FrameReader(this, this.handshake.maxMessageBytes);
+    this.authorizer = new ConnectionAuthorizer(server, this);
     this.flow = new FlowControl(server, wire);
     this.calls = new CallDispatcher(server, this);
   }
@@ -152,33 +137,6 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
     this.received(end - start);
   }
 
-  /** True if a call of this method, which the connection's worker has received, passes all checks without a wait. */
-  admitsAtOnce(method: RpcMethodEntry, nowMs: number): boolean {
-    const { rights, calls } = this;
-    this.lastActiveMs = nowMs;
-    calls.protocol = method.protocol;
-    if (this.gone || rights === undefined || calls.grace !== undefined) return false;
-    if (this.handshake.hasTokenEnded(nowMs) || this.server.retirementRefusal(method.protocol) !== undefined)
-      return false;
-    if (!rights.isKnownToAllow(method)) rights.authorize(method, () => undefined);
-    return rights.isKnownToAllow(method);
-  }
-
-  /** Calls `accepted` if the caller may use a method with such requests. Otherwise closes the connection. */
-  authorizeLongFrame(frameBytes: number, accepted: () => void): void {
-    const decided = (method: RpcMethodEntry | undefined): void => {
-      if (method === undefined) {
-        this.layerFailed(new MalformedBytes(`a request of ${frameBytes} bytes is longer than this caller may send`));
-        return;
-      }
-      this.flow.isPrivileged ||= method.policy !== undefined;
-      accepted();
-    };
-    if (this.relay !== undefined) this.relay.admitLongFrame(frameBytes, accepted);
-    else if (this.rights === undefined) decided(undefined);
-    else this.rights.findMethodFor(frameBytes, decided);
-  }
-
   sendRelayed(responses: Uint8Array): number {
     const writer = this.beginResponse();
     if (writer === null) return 0;
@@ -201,7 +159,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
   /** Takes one frame: RpcRequestHeaderProto and what follows it. */
   frame(buffer: Buffer, start: number, end: number, own: boolean): boolean {
     this.flow.frameEnded();
-    this.allowedFrameBytes = DEFAULT_FRAME_BYTES;
+    this.authorizer.frameEnded();
     if (this.held.length > 0 || this.isBlocked || !this.handle(buffer, start, end, own)) {
       this.held.push(own ? buffer : Buffer.from(buffer.subarray(start, end)));
       this.heldFrameBytes += HELD_FRAME_BYTES + end - start;
@@ -215,7 +173,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
     this.queued = false;
     if (this.gone) return;
     this.sendBuffer.flush();
-    this.flow.awaitAuthorization(this.isDeciding);
+    this.flow.awaitAuthorization(this.authorizer.isDeciding);
     if (this.flow.endOfIteration(iteration)) this.queueIteration();
   }
 
@@ -240,7 +198,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
   layerFailed(error: unknown): void {
     if (this.gone) return;
     this.header.callId = CALL_ID_NONE;
-    this.stopFor(error);
+    refuseConnection(this.server, this, error);
   }
 
   holdWhileUnread(resume: () => void): boolean {
@@ -275,6 +233,13 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
     flow.countBuffers(frames.heldBytes + this.handshake.heldBytes, heldBytes, sendBuffer.pendingBytes);
   }
 
+  /** Has `endOfIteration` called once, at the end of this event-loop iteration. */
+  queueIteration(): void {
+    if (this.queued) return;
+    this.queued = true;
+    this.server.atEndOfIteration(this);
+  }
+
   private received(length: number): void {
     this.reviewInput();
     if (!this.gone && this.flow.received(length, this.lastActiveMs)) this.queueIteration();
@@ -282,7 +247,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
 
   /** True if frames must wait. One read can bring thousands of calls, each with a long response. */
   private get isBlocked(): boolean {
-    return this.isDeciding || this.flow.awaitsReader;
+    return this.authorizer.isDeciding || this.flow.awaitsReader;
   }
 
   /** The number of bytes that belong to the connection header. Negative for another protocol or version. */
@@ -304,10 +269,10 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
         if (isFailure(found) || end - start > MAX_WORKER_FRAME_BYTES) this.relay.pass(buffer, start, end, own);
         else this.serveOnWorker(found, Buffer.from(buffer.subarray(start, end)), own);
       } else if (isFailure(found)) this.calls.refuseUnknown(found, buffer);
-      else return this.admit(found, end - start, own);
+      else return this.authorizer.admit(found, end - start, own);
       return true;
     } catch (error) {
-      this.stopFor(error);
+      refuseConnection(this.server, this, error);
       return true;
     }
   }
@@ -360,7 +325,7 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
     handshake
       .receiveSasl(server.reader, this.sendBuffer.writer)
       ?.then((response) => this.respondToSasl(response))
-      .catch((error) => this.gone || this.stopFor(error));
+      .catch((error) => this.gone || refuseConnection(this.server, this, error));
     this.queueIteration();
   }
 
@@ -379,101 +344,25 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
   }
 
   private logIn(identity: SaslLogin['identity'], accepted?: () => void): void {
-    const { server, clientAddress, handshake } = this;
-    const { user, realUser, authMethod, principal, groups, qop } = identity;
-    const caller = { user, realUser, authMethod, principal, groups, qop, clientAddress, isGone: () => this.gone };
+    const { server, flow } = this;
     this.frames.maxBytes = server.limits.maxFrameBytes;
-    const transfersOnlyAfterMs = handshake.login?.transfersOnlyAfterMs;
-    if (transfersOnlyAfterMs !== undefined && server.relay === undefined)
-      this.calls.grace = new TransferGrace(transfersOnlyAfterMs, server.clock);
-    server.arrived(this, realUser ?? user);
-    this.decide<Failure | undefined>(
-      (done) => {
-        if (server.relay === undefined) return server.authorize(caller, done);
-        const sasl = handshake.login && { ...handshake.login, layer: null };
-        const login = { identity, sasl, remoteAddress: clientAddress, remotePort: this.clientPort };
-        this.relay = server.relay.open(this, login, () => done(undefined));
-      },
-      (denied) => {
-        if (denied !== undefined) return this.stopFor(unauthorizedRefusal(denied.code, denied.message));
-        this.identity = caller;
-        this.rights = new CallerRights(server, caller);
-        this.flow.logIn(user);
-        this.flow.isPrivileged = this.admission.secret !== undefined;
-        accepted?.();
-      },
-    );
-  }
-
-  /** Authorizes a call and dispatches it. Returns false if the decision is pending. */
-  private admit(method: RpcMethodEntry, frameBytes: number, own: boolean): boolean {
-    if (this.handshake.hasTokenEnded(this.lastActiveMs)) {
-      // The client connects again, with a newer token if it has one. If not, that login tells it what has happened.
-      this.destroy();
-      return true;
-    }
-    const rights = this.rights as CallerRights;
-    let denial: CallDenial | undefined;
-    if (this.verdict !== undefined || !rights.isKnownToAllow(method)) {
-      if (this.verdict === undefined) this.authorize(rights, method);
-      if (this.verdict === undefined) return this.gone;
-      denial = this.verdict.denial;
-      this.verdict = undefined;
-    }
-    this.queueIteration();
-    this.calls.dispatch(method, frameBytes, own, denial?.refusal);
-    return true;
-  }
-
-  /** Sets `verdict`, now or later. */
-  private authorize(rights: CallerRights, method: RpcMethodEntry): void {
-    this.decide<CallDenial | undefined>(
-      (done) => rights.authorize(method, done),
-      (denial) => {
-        this.verdict = { denial };
-        if (denial === undefined) this.flow.isPrivileged ||= method.policy !== undefined;
-        if (denial?.isByAcl !== true) return;
-        const { user, authMethod, clientAddress } = this.identity;
-        this.server.stats.authorizationFailures++;
-        this.server.loginFailed({ user, authMethod, clientAddress, cause: denial.refusal.message }, this);
-      },
-    );
+    server.arrived(this, identity.realUser ?? identity.user);
+    this.authorizer.logIn(identity, () => {
+      flow.logIn(identity.user);
+      flow.isPrivileged = this.admission.secret !== undefined;
+      accepted?.();
+    });
   }
 
   /** Applies the limits to what remains in memory after the complete frames were handled. */
   private reviewInput(): void {
-    const { expectedBytes } = this.frames;
-    if (expectedBytes > this.allowedFrameBytes && !this.isDeciding && !this.gone) this.admitLongFrame(expectedBytes);
+    this.authorizer.reviewUnfinishedFrame(this.frames.expectedBytes);
     this.countBuffers();
     if (this.gone) return;
-    this.flow.awaitAuthorization(this.isDeciding);
+    this.flow.awaitAuthorization(this.authorizer.isDeciding);
     if (!this.flow.hasTooMuchUnfinished) return;
     const text = "Server too busy: this caller's unfinished requests take too much memory";
     this.layerFailed(new FatalRpcRefusal('RetriableException', text, ErrorCode.FATAL_UNKNOWN));
-  }
-
-  /** No more of a long frame is read unless the caller may use a method with such requests. */
-  private admitLongFrame(frameBytes: number): void {
-    this.decide<void>(
-      (done) => this.authorizeLongFrame(frameBytes, done),
-      () => {
-        this.allowedFrameBytes = frameBytes;
-      },
-    );
-  }
-
-  /**
-   * Holds later frames until `ask` has a result, which is usually at once. They continue at the end of an iteration,
-   * because the server's reader may be in use when the result comes.
-   */
-  private decide<Result>(ask: (done: (result: Result) => void) => void, apply: (result: Result) => void): void {
-    this.isDeciding = true;
-    ask((result) => {
-      this.isDeciding = false;
-      if (this.gone) return;
-      apply(result);
-      this.queueIteration();
-    });
   }
 
   private resumeCalls(): void {
@@ -490,33 +379,5 @@ export class RpcConnection implements RpcSocketEvents, CallTransport, RelayingCo
     if (!this.flow.drained()) return;
     this.resumeCalls();
     this.handleHeld();
-  }
-
-  /** Closes the connection because of invalid input. Sends a final error response if possible. */
-  private stopFor(thrown: unknown): void {
-    const error = thrown instanceof SaslError ? unauthorizedRefusal('SaslException', thrown.message) : thrown;
-    const isClientError = error instanceof FatalRpcRefusal || error instanceof MalformedBytes;
-    const { message } = isClientError ? error : this.server.refusalForError('a frame', error);
-    if (error instanceof FatalRpcRefusal && error.detail === ErrorCode.FATAL_UNAUTHORIZED) this.noteRefusal(error);
-    else this.server.malformed(this, message);
-    if (!(error instanceof FatalRpcRefusal)) {
-      this.calls.sendFatal(javaClassOf('RpcServerException'), message, ErrorCode.FATAL_DESERIALIZING_REQUEST);
-    } else if (!error.hasResponded) this.calls.sendFatal(error.javaClass, message, error.detail);
-    this.shutDown();
-  }
-
-  private noteRefusal({ code, message }: FatalRpcRefusal): void {
-    // The client tries again, here or at another server.
-    if (code === 'StandbyException' || code === 'RetriableException') return;
-    this.server.stats[code === 'AuthorizationException' ? 'authorizationFailures' : 'authenticationFailures']++;
-    const { method, login } = this.handshake;
-    const user = login?.identity.user;
-    this.server.loginFailed({ user, authMethod: method, clientAddress: this.clientAddress, cause: message }, this);
-  }
-
-  private queueIteration(): void {
-    if (this.queued) return;
-    this.queued = true;
-    this.server.atEndOfIteration(this);
   }
 }

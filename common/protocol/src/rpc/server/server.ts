@@ -23,6 +23,7 @@ import { listenForRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socke
 import { mutualTlsOptions } from '../tls.js';
 import type { RpcCall, RpcMethodEntry } from './call.js';
 import { RpcConnection, type RpcServerContext } from './connection.js';
+import type { ClientEndpoint } from './connection-refusal.js';
 import { DEFAULT_RPC_LIMITS, type RpcLimits, type RpcServerStats } from './limits.js';
 import type { ProtocolTable } from './protocol-table.js';
 import { UserLoads } from './user-load.js';
@@ -274,9 +275,9 @@ export class RpcServer implements RpcServerContext {
   }
 
   /** Used by connections. */
-  loginFailed(login: Omit<FailedLogin, 'protocol'>, connection: RpcConnection): void {
+  loginFailed(login: Omit<FailedLogin, 'protocol'>, client: ClientEndpoint): void {
     const { failedLogins } = this.options;
-    if (failedLogins === undefined) this.malformed(connection, login.cause);
+    if (failedLogins === undefined) this.malformed(client, login.cause);
     else failedLogins.record({ ...login, protocol: 'rpc' });
   }
 
@@ -337,12 +338,12 @@ export class RpcServer implements RpcServerContext {
   }
 
   /** Used by connections. */
-  malformed(connection: RpcConnection, message: string): void {
+  malformed(client: ClientEndpoint, message: string): void {
     this.stats.malformed++;
     const nowMs = this.clock.monotonicMs();
     if (nowMs < this.logAtMs) return;
     this.logAtMs = nowMs + LOG_INTERVAL_MS;
-    this.options.onMalformed?.(`${connection.clientAddress}:${connection.clientPort}`, message);
+    this.options.onMalformed?.(`${client.clientAddress}:${client.clientPort}`, message);
   }
 
   /** Used by connections: a bug or a damaged row that a request meets causes an error for that client only. */
