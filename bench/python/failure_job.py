@@ -4,7 +4,8 @@ import uuid
 from pyspark.sql import SparkSession
 
 FILES, ROWS = 96, 4_800_000
-spark = (SparkSession.builder.master("local[8]").config("spark.ui.enabled", "false")
+# A task gets four attempts, as on a cluster.
+spark = (SparkSession.builder.master("local[8,4]").config("spark.ui.enabled", "false")
          .config("spark.ui.showConsoleProgress", "false").config("spark.driver.memory", "2g")
          # One task for each file.
          .config("spark.sql.files.maxPartitionBytes", "4m").getOrCreate())
