@@ -71,6 +71,13 @@ function truncate(text: string | undefined, length: number): string | undefined 
   return text === undefined || text.length <= length ? text : Buffer.from(text.slice(0, length)).toString();
 }
 
+/** A running transfer is logged again when its cause changes, or its delay passes a power of two. */
+function hasSimilarLine(earlier: SlowOperation | undefined, { step, slowMs }: SlowOperation): boolean {
+  return (
+    earlier?.step === step && earlier.isBelowThreshold !== true && Math.clz32(earlier.slowMs) === Math.clz32(slowMs)
+  );
+}
+
 function slowestFirst(a: SlowOperation, b: SlowOperation): number {
   return Number(a.isBelowThreshold === true) - Number(b.isBelowThreshold === true) || b.slowMs - a.slowMs;
 }
@@ -90,7 +97,10 @@ export class SlowOperationLog {
     this.log = log;
   }
 
-  /** Adds an operation that has just ended. Its log line has the number of lines that were omitted before it. */
+  /**
+   * Adds an operation. Its log line has the number of lines that were omitted before it. A transfer replaces an earlier
+   * report with the same start.
+   */
   record(reported: SlowOperation): void {
     const operation = {
       ...reported,
@@ -99,8 +109,9 @@ export class SlowOperationLog {
       path: truncate(reported.path, MAX_PATH_LENGTH),
     };
     const nowMs = this.clock.monotonicMs();
+    const earlier = operation.block === undefined ? undefined : this.removeEarlierReport(operation);
     this.keep(operation, nowMs);
-    if (operation.isBelowThreshold !== true) this.write(operation, nowMs);
+    if (operation.isBelowThreshold !== true && !hasSimilarLine(earlier, operation)) this.write(operation, nowMs);
   }
 
   /** The slowest recorded operations that overlap the range, slowest first. */
@@ -110,6 +121,16 @@ export class SlowOperationLog {
       .filter(({ startMs, tookMs }) => startMs <= untilMs && startMs + tookMs >= sinceMs)
       .sort(slowestFirst)
       .slice(0, MAX_LISTED);
+  }
+
+  private removeEarlierReport({ startMs, block, operation }: SlowOperation): SlowOperation | undefined {
+    for (const { operations } of this.periods.slice(-2)) {
+      const index = operations.findIndex(
+        (each) => each.startMs === startMs && each.block === block && each.operation === operation,
+      );
+      if (index >= 0) return operations.splice(index, 1)[0];
+    }
+    return undefined;
   }
 
   private keep(operation: SlowOperation, nowMs: number): void {

@@ -66,3 +66,19 @@ test('the record keeps the slowest operations of each period, and a rare cause a
   assert.equal(log.list(ALL_TIME).length, 144);
   assert.equal(log.list({ sinceMs: time.nowMs - 600_000, untilMs: time.nowMs - 1 }).length, 1);
 });
+
+test('a running transfer keeps one record, and is logged again only when its delay has about doubled', () => {
+  const { time, lines, log, record } = setUp();
+  for (let slowMs = 5000; slowMs <= 700_000; slowMs += 5000) {
+    time.nowMs = slowMs;
+    record({ operation: 'writeBlock', block: 'BP-1:blk_1_1', startMs: 0, step: 'disk', slowMs });
+  }
+  assert.deepEqual(
+    log.list(ALL_TIME).map(({ slowMs }) => slowMs),
+    [700_000],
+  );
+  assert.deepEqual(
+    lines.map(([, facts]) => Number(facts?.slowMs) / 1000),
+    [5, 10, 20, 35, 70, 135, 265, 525],
+  );
+});

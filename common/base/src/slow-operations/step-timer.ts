@@ -41,7 +41,7 @@ export class StepTimer {
   /** In ms, indexed by `Step`. The current step is counted up to the last call of `update`. */
   readonly times = NO_TIMES.slice();
   protected readonly clock: Clock;
-  private readonly startMs: number;
+  private startMs: number;
   private step: Step;
   private sinceMs: number;
 
@@ -75,11 +75,21 @@ export class StepTimer {
     this.times[to]! += movedMs;
   }
 
+  /** Discards the times up to the last `update`. */
+  restart(): void {
+    this.times.fill(0);
+    this.startMs = this.sinceMs;
+  }
+
   /** The times up to the last `update`, as a `SlowOperation` has them. */
-  summary(): { startMs: number; tookMs: number; timesMs: Partial<Record<StepName, number>> } {
+  summary(times: readonly number[] = this.times): {
+    startMs: number;
+    tookMs: number;
+    timesMs: Partial<Record<StepName, number>>;
+  } {
     const tookMs = Math.round(this.sinceMs - this.startMs);
-    const times = STEP_NAMES.map((name, step) => [name, Math.round(this.times[step]!)] as const);
-    const timesMs = Object.fromEntries(times.filter(([, ms]) => ms > 0));
+    const rounded = STEP_NAMES.map((name, step) => [name, Math.round(times[step]!)] as const);
+    const timesMs = Object.fromEntries(rounded.filter(([, ms]) => ms > 0));
     return { startMs: Math.round(this.clock.nowMs()) - tookMs, tookMs, timesMs };
   }
 }

@@ -72,8 +72,7 @@ export async function writeBlock(
     return;
   }
   const share = service.shares.join('write', fairShareClientIdOf(request.header));
-  const timer = new TransferTimer(service.clock, service.settings.slowIoMs);
-  const client = source.remoteAddress;
+  const timer = new TransferTimer(service, 'writeBlock', source.remoteAddress, request.header);
   const receiver = new BlockReceiver(
     {
       source,
@@ -124,7 +123,7 @@ export async function writeBlock(
   } finally {
     service.counters.add('writers', -1);
     share.leave();
-    timer.finish(service.main, 'writeBlock', client, request.header);
+    timer.finish();
   }
 }
 

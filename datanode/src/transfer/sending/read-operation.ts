@@ -32,10 +32,9 @@ export async function readBlock(
   const block = blockFromProto(baseHeader.block);
   const problem = findTokenLayoutMismatch(baseHeader.token, block.lengthBytes);
   if (problem !== undefined) return refuseRead(service, connection, block, problem);
-  const timer = new TransferTimer(service.clock, service.settings.slowIoMs);
-  const client = connection.remoteAddress;
+  const timer = new TransferTimer(service, 'readBlock', connection.remoteAddress, request.header);
   const opened = await openRange(service, connection, block, request.offset, request.len, timer);
-  if (opened === null) return;
+  if (opened === null) return timer.finish();
   const { replica, range } = opened;
   timer.enter(Step.client);
   timer.useDisk(service.disks.latencyTotalsOf(replica.path));
@@ -60,7 +59,7 @@ export async function readBlock(
     connection.idleLimitMs = service.settings.readTimeoutMs;
     service.counters.add('blocksRead', 1);
   } finally {
-    timer.finish(service.main, 'readBlock', client, request.header);
+    timer.finish();
     await replica.close();
   }
   const { status } = await connection.nextMessage(ClientReadStatusProto, MAX_STATUS_BYTES);

@@ -40,7 +40,7 @@ export function formatSlowOperations(
   { causes, operations }: SlowOperationsReport,
   printable: (text: string) => string,
 ): string {
-  if (causes.length === 0) return 'No slow operations. Reads and writes that are still running are not included.\n';
+  if (causes.length === 0) return 'No slow operations.\n';
   const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
   const tables = [
     [

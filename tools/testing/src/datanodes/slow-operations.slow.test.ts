@@ -137,6 +137,28 @@ test('a slow disk is named, and only those who may see the file get its path', a
   assert.doesNotMatch(bundle, /\/private\/disk/);
 });
 
+test('a disk that still hangs is named, although the stream stays open', async () => {
+  const favoredNodes = [1, 2, 3].map((n) => datanode(n).data);
+  const out = await client.create('/wal', { favoredNodes });
+  await out.write(FILE.subarray(0, 1));
+  await out.hflush();
+  writeFileSync(states, 'h', { flag: 'r+' });
+  await out.write(FILE.subarray(0, 1));
+  const flushed = out.hflush();
+  const expected = `the disk on ${datanode(3).data}:${disks[0]}`;
+  // The datanodes of the pipeline do not report at the same moment.
+  await until('the disk is the only cause', async () => (await causes('--path', '/wal')).join() === expected);
+  writeFileSync(states, '.', { flag: 'r+' });
+  await flushed;
+  await out.close();
+});
+
+test('ordinary users take turns', async () => {
+  const ask = async (user: string) =>
+    (await fetch(`http://${cluster.description.namenodes[0]!.http}/api/v1/slow-operations?user.name=${user}`)).status;
+  assert.deepEqual(await Promise.all(['ann', 'bob', 'eve'].map(ask)), [200, 200, 200]);
+});
+
 test('a slow link is named', async () => {
   const ports = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, `${ADDRESS}:0`]);
   const words = ['--conf', cluster.description.conf, '--data-dir', join(root, 'fifth'), ...ports];

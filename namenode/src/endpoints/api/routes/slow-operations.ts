@@ -15,6 +15,7 @@ import type { TopCallsRouteOptions } from './top-calls.js';
 const PARALLEL_REQUESTS = 32;
 /** The limit of the records from all datanodes together. It bounds the time for which a request occupies this thread. */
 const MAX_TRANSFERS = 10_000;
+const MAX_WAITING_USERS = 16;
 const SHOWN = 100;
 const TIME_BOUNDS = { minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
 const responseSchema = Type.Object({ operations: Type.Array(slowOperationSchema) });
@@ -130,8 +131,9 @@ function parseOperations(body: string, daemon: string): DaemonSlowOperation[] | 
 
 /** The route of `rfs top --slow`. */
 export function slowOperationsRoute(collector: SlowOperationCollector): ApiRoute {
-  // A request queries every daemon, so ordinary users get one at a time.
-  let isServingUser = false;
+  // A request queries every daemon, so ordinary users take turns.
+  const waitingUsers = new Set<string>();
+  let lastTurn: Promise<unknown> = Promise.resolve();
   return defineGetRoute('/slow-operations', {
     summary:
       'The slowest recent transfers and calls of all datanodes and of the namenodes in this group, with their causes. ' +
@@ -149,11 +151,14 @@ export function slowOperationsRoute(collector: SlowOperationCollector): ApiRoute
       if (query.untilMs < query.sinceMs) return failure('IllegalArgumentException', 'untilMs is before sinceMs');
       if (request.isForwarded) return collector.collectOwn(caller, query);
       if (caller.superuser) return collector.collect(request, query);
-      if (isServingUser) return failure('RetriableException', 'Another request for slow operations is running');
-      isServingUser = true;
-      return collector.collect(request, query).finally(() => {
-        isServingUser = false;
-      });
+      if (waitingUsers.has(caller.user) || waitingUsers.size >= MAX_WAITING_USERS)
+        return failure('RetriableException', 'Too many requests for slow operations are running');
+      waitingUsers.add(caller.user);
+      const turn = lastTurn
+        .then(() => collector.collect(request, query))
+        .finally(() => waitingUsers.delete(caller.user));
+      lastTurn = Promise.allSettled([turn]).then(() => undefined);
+      return turn;
     },
   });
 }
