@@ -84,6 +84,7 @@ export const FSCK_USAGE = `Usage: rfs fsck [-fs hdfs://host:port] [--conf direct
   -files -blocks -racks        and the racks of these datanodes
   -files -blocks -replicaDetails    and the state of each replica
   -openforwrite                also check files that are being written
+  -includeSnapshots            also check the snapshots of the directories
   -list-corruptfileblocks      only list blocks without a good replica and their files
   -blockId BLOCK...            show what is known about blocks
   -maintenance                 count replicas on datanodes in maintenance separately
