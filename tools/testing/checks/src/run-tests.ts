@@ -16,18 +16,19 @@ import {
 import { PROPERTY_TEST_SEED } from './seed.js';
 import { projectDirectory } from './source/index.js';
 
-const USAGE = `Usage: npm test -- [--all] [PART_OF_PATH...]
-       npm run test:files -- PART_OF_PATH...
+const USAGE = `Usage: npm test -- [--all] [--titles] [PART_OF_PATH...]
+       npm run test:files -- [--titles] PART_OF_PATH...
 
 Runs the test files whose path contains one of the arguments, such as namenode/src/consensus/raft. Files named
 *.ci.test.ts or *.slow.test.ts run only with --all, which test:files implies. With CI=true a skipped test fails.
+--titles prints the title and the time of every test, and the slowest processes.
 `;
 const SETUP = fileURLToPath(new URL('./test-setup.js', import.meta.url));
 /** Tests with real processes wait for part of their time. Each takes up to 1 GB of memory. */
 const CONCURRENT_PROCESSES = Math.min(availableParallelism() + 1, 8);
 /** The longest single tests take about two minutes on an idle machine. */
 const STALL_TIMEOUT_MS = 10 * 60_000;
-/** A long batch is named at this interval, which also shows progress to the runner of a tier. */
+/** A long batch is named at this interval, so that its log can be read while it runs. */
 const NOTICE_MS = 3 * 60_000;
 /** Loading and optimizing the code takes longer than most test files, so this many of one package share a process. */
 const FILES_IN_PROCESS = 64;
@@ -35,6 +36,7 @@ const FILES_IN_PROCESS = 64;
 const OWN_PROCESS = /\.(it|sim|ci|slow)\.test\.ts$/;
 const LATER_TIER = /\.(ci|slow)\.test\.ts$/;
 const SLOWEST_SHOWN = 8;
+const PROGRESS_MS = 30_000;
 const OUTPUT_TAIL_CHARACTERS = 4000;
 /** The totals of node:test for one process, and the heading of its list of failures. */
 const TOTALS = /^ℹ (tests|suites|pass|fail|cancelled|skipped|todo|duration_ms) .*\n/gm;
@@ -76,7 +78,8 @@ function withDuration({ name, durationMs }: TestProcessResult): string {
   return `${name}, ${(durationMs / 1000).toFixed(1)} s`;
 }
 
-const parts = process.argv.slice(2).filter((word) => word !== '--all');
+const parts = process.argv.slice(2).filter((word) => word !== '--all' && word !== '--titles');
+const printsTitles = process.argv.includes('--titles');
 if (parts.includes('--help')) {
   process.stdout.write(USAGE);
   process.exit(0);
@@ -94,6 +97,12 @@ const signal = createInterruptSignal();
 const results: TestProcessResult[] = [];
 const failures: string[] = [];
 const nextSteps: string[] = [];
+let endedFiles = 0;
+const progressTimer = setInterval(() => {
+  const failed = results.flatMap(({ tests }) => tests).filter(({ status }) => status === 'failed').length;
+  const seconds = Math.round(process.uptime());
+  process.stdout.write(`${endedFiles} of ${chosen.length} test files after ${seconds} s, ${failed} tests failed\n`);
+}, PROGRESS_MS).unref();
 await runConcurrently(planBatches(chosen), CONCURRENT_PROCESSES, signal, async (batch) => {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-tests-'));
   const tests = { name: batch.name, files: [SETUP, ...batch.paths.map(compiledFile)] };
@@ -101,20 +110,24 @@ await runConcurrently(planBatches(chosen), CONCURRENT_PROCESSES, signal, async (
   const result = await runTestProcess(tests, { directory, stallTimeoutMs: STALL_TIMEOUT_MS, signal });
   clearInterval(notice);
   results.push(result);
+  endedFiles += batch.paths.length;
   const [progress = '', details] = result.output.replace(TOTALS, '').split(FAILURES);
-  process.stdout.write(`\n# ${withDuration(result)}\n${progress}`);
+  if (printsTitles) process.stdout.write(`\n# ${withDuration(result)}\n${progress}`);
   if (signal.aborted || !hasFailedTest(result)) return rmSync(directory, { recursive: true });
   // A process that has crashed or hung has no list of failures.
   failures.push(`# ${batch.name}`, details ?? progress.slice(-OUTPUT_TAIL_CHARACTERS));
   nextSteps.push(`logs: ${directory}`, `repeat: ${repeatCommand(batch, result)}`);
 });
+clearInterval(progressTimer);
 
 const { lines, succeeded } = summarizeTestResults(results, process.env.CI === 'true');
 const slowest = results.toSorted((a, b) => b.durationMs - a.durationMs).slice(0, SLOWEST_SHOWN);
 const leftOut = matching.length - wanted.length;
 const ending = [
   ...(failures.length > 0 ? [FAILURES, ...failures] : []),
-  ...(results.length > SLOWEST_SHOWN ? slowest.map((result) => `slowest: ${withDuration(result)}`) : []),
+  ...(printsTitles && results.length > SLOWEST_SHOWN
+    ? slowest.map((result) => `slowest: ${withDuration(result)}`)
+    : []),
   ...(leftOut > 0 ? [`${leftOut} test files belong to later tiers. To run some: npm run test:files -- PATH`] : []),
   ...wanted
     .filter((path) => !chosen.includes(path))
