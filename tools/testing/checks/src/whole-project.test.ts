@@ -6,6 +6,7 @@ import { findBrokenLinks, findUnlistedDocsPages, readProjectFiles } from './page
 import { defineRuleTests, project } from './project.fixture.js';
 import { findStaleExemptions, findUnusedConfigOptions } from './rules/index.js';
 import { findTestFiles, missingFeaturesForTest } from './runner/index.js';
+import { findStaleScriptNames } from './scripts/index.js';
 import { projectDirectory } from './source/index.js';
 
 defineRuleTests({
@@ -18,6 +19,10 @@ const pages = [...texts].filter(([path]) => path.endsWith('.md'));
 
 test('every link of a page, and every page that the code names, exists', () => {
   assert.deepEqual(findBrokenLinks(texts), []);
+});
+
+test('every command, option, setting and module that a script names exists', () => {
+  assert.deepEqual(findStaleScriptNames(texts), []);
 });
 
 test('no test file is left out because it names a feature that does not exist', () => {

@@ -1,2 +1,2 @@
-export { readProjectFiles } from './files.js';
+export { type FileTextsByPath, readProjectFiles } from './files.js';
 export { findBrokenLinks, findUnlistedDocsPages } from './links.js';
