@@ -9,7 +9,7 @@ import { silentLogger as log } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { systemNetwork } from '@rfs/base/network';
 import type { SlowOperation } from '@rfs/base/slow-operations';
-import { seededRandom, systemClock } from '@rfs/base/system';
+import { seededRandom, systemClock, unrefClock } from '@rfs/base/system';
 import { channelPair } from '@rfs/base/threads';
 import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
@@ -128,7 +128,8 @@ export class TransferTestDatanode {
     security: TestSecuritySettings = {},
   ): Promise<TransferTestDatanode> {
     const node = new TransferTestDatanode(name);
-    const { clock = systemClock } = world;
+    // The timers of a lost worker would end with its thread.
+    const { clock = unrefClock } = world;
     const network: NonNullable<World['network']> = world.network ?? tcpTransferNetwork;
     const [main, channel] = channelPair<MainThreadCalls, MainToWorkerCalls>(CROSS_THREAD_ERROR_CLASSES);
     const exited = new Promise<void>((resolve) => {
