@@ -6,13 +6,17 @@ export const tieringOptions = {
     key: 'rfs.tiering.interval',
     type: types.durationSetting('ms', 1000),
     default: '1h',
-    help: 'Interval between passes over the files below a directory with tiering or lifecycle rules.',
+    help:
+      'Interval between passes over the files below a directory with tiering or lifecycle rules. Raise it if the ' +
+      'passes over large directories load the leader.',
   }),
   tieringBytesPerSecond: defineOption({
     key: 'rfs.tiering.bandwidth',
     type: types.byteSizeSetting(1024),
     default: '32m',
-    help: 'Read bandwidth limit of the leader for conversions by tiering rules, in bytes per second. The leader reads each file and its copy.',
+    help:
+      'Read bandwidth limit of the leader for conversions by tiering rules, in bytes per second. The leader reads ' +
+      'each file and its copy. Raise it if conversions fall behind.',
   }),
   storageIntervalMs: defineOption({
     key: 'rfs.storage.interval',

@@ -25,8 +25,14 @@ import {
 } from '../namespace/index.js';
 import type { CallQueueSettings, RoutingLimits } from '../routing/index.js';
 
+/** The number of entries of a deleted tree that one purge command removes. */
+const PURGE_ENTRIES = 1000;
 /** With a remote store, each row of a purge may cost a round trip, for which the event loop waits. */
-const MAX_REMOTE_PURGE_ENTRIES = 100;
+const REMOTE_PURGE_ENTRIES = 100;
+/** How long complete and addBlock wait for block reports before they tell the client to retry later. */
+const COMPLETE_WAIT_MS = 1000;
+/** How long a read waits for this member to catch up before it is forwarded to the leader. */
+const OBSERVER_WAIT_MS = 100;
 
 /** The configuration of all services. */
 export interface ServiceConfig extends ClientCallConfig {
@@ -79,11 +85,8 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
     maxXAttrBytes: config.get(options.maxXAttrBytes),
     leases: { softMs: LEASE_SOFT_LIMIT_MS, hardMs: config.get(options.leaseHardLimitMs) },
     leaseRecheckMs: config.get(options.leaseRecheckMs),
-    completeWaitMs: config.get(options.completeWaitMs),
-    purgeEntries: Math.min(
-      config.get(options.purgeBatchEntries),
-      config.get(options.store) === '' ? Number.POSITIVE_INFINITY : MAX_REMOTE_PURGE_ENTRIES,
-    ),
+    completeWaitMs: COMPLETE_WAIT_MS,
+    purgeEntries: config.get(options.store) === '' ? PURGE_ENTRIES : REMOTE_PURGE_ENTRIES,
     retention: {
       minFreeRatio: config.get(options.retentionMinFreeRatio),
       maxInodes: config.get(options.retentionMaxInodes),
@@ -129,7 +132,7 @@ export function serviceConfig(config: Config): Omit<ServiceConfig, 'callQueue'> 
     reencryptionEntries: Math.min(config.get(options.reencryptionBatch), MAX_REENCRYPTED_FILES_PER_COMMAND),
     openFilesPerUser: config.get(options.openFilesPerUser),
     routing: {
-      observerWaitMs: config.get(options.observerWaitMs),
+      observerWaitMs: OBSERVER_WAIT_MS,
       heldCallMs: config.get(options.heldCallMs),
       slowFollowerMs: config.get(options.slowFollowerMs),
       maxWaiting: MAX_WAITING_CALLS,

@@ -32,7 +32,7 @@ export interface LeaderForwarder {
 
 /** The limits for the time and the number of waiting calls. */
 export interface RoutingLimits {
-  /** How long a read waits for this member to catch up before it is forwarded to the leader (rfs.observer.wait). */
+  /** How long a read waits for this member to catch up before it is forwarded to the leader. */
   readonly observerWaitMs: number;
   /** How long a call waits for a leader (rfs.namenode.held-call.timeout). */
   readonly heldCallMs: number;

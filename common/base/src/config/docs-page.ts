@@ -7,10 +7,11 @@ export interface ConfigDocsSection {
   readonly table: OptionTable;
 }
 
-/** The documentation of all options as a Markdown page, generated only from the tables. */
+/** The documentation of all public options as a Markdown page, generated only from the tables. */
 export function renderConfigDocs(sections: readonly ConfigDocsSection[]): string {
   const parts = sections.map(({ title, intro, table }) => {
     const rows = Object.values(table)
+      .filter(({ internal }) => !internal)
       .toSorted((a, b) => (a.key < b.key ? -1 : 1))
       .map(row);
     return [`## ${title}`, '', intro, '', '| key | default | value | meaning |', '|---|---|---|---|', ...rows].join(

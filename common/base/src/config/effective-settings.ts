@@ -11,9 +11,9 @@ export interface EffectiveSetting {
   readonly meaning: string;
 }
 
-/** All settings of the table, and all others that are configured, sorted by name. */
+/** All public settings of the table, and all others that are configured, sorted by name. */
 export function listEffectiveSettings(config: Config, table: OptionTable): EffectiveSetting[] {
-  const options = Object.values(table);
+  const options = Object.values(table).filter(({ internal }) => !internal);
   const known = options.map((option) => ({
     name: option.key,
     value: config.redacted(option.key) ?? null,

@@ -17,6 +17,11 @@ export interface Option<T> {
   readonly scoped: boolean;
   /** True when a running daemon takes a new value (dfsadmin -reconfig). Its users must get it from Config.live. */
   readonly reconfigurable: boolean;
+  /**
+   * True for a key that only tests, benchmarks and rfs itself set. It is honoured like any other key, but the reference
+   * omits it, and so the stability policy does not cover it.
+   */
+  readonly internal: boolean;
 }
 
 /** Options by the names that the code uses for them. */
@@ -30,6 +35,7 @@ interface Declaration<T> {
   readonly variable?: string;
   readonly scoped?: boolean;
   readonly reconfigurable?: boolean;
+  readonly internal?: boolean;
 }
 
 /** Declares an option that always has a value. */
@@ -57,5 +63,6 @@ function declare<T>(declaration: Declaration<T & {}>, defaultText: string | unde
     variable: declaration.variable,
     scoped: declaration.scoped ?? false,
     reconfigurable: declaration.reconfigurable ?? false,
+    internal: declaration.internal ?? false,
   };
 }

@@ -132,13 +132,9 @@ export async function openRaftMember(
         }),
       limits: {
         diskLimitMs: config.get(options.diskLimitMs),
-        applyCount: config.get(options.applyBatchEntries),
-        applySliceMs: config.get(options.applySliceMs),
         waitingBytes: config.get(options.maximumProposalBytes),
-        writeBytes: config.get(options.maximumBatchBytes),
         segmentBytes: config.get(options.segmentBytes),
         retainedBytes: config.get(options.retainedJournalBytes),
-        retainedMs: config.get(options.retainedJournalMs),
         maxJournalBytes: config.get(options.maximumJournalBytes),
       },
     },

@@ -28,7 +28,7 @@ export function clientPortOptions(
     sendsQop: config.get(options.sendQop),
     ...rpcSecurityOptions(config, { kind: 'namenode', host, credentials, tokens: offered, acls, failedLogins }),
     tracedProtocol: protocols.client.name,
-    limits: { ...rpcLimitsFrom(config), maxCallsPerUser: config.get(options.rpcCallsPerUser) },
+    limits: rpcLimitsFrom(config),
     onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
   };
 }

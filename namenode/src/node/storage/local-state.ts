@@ -32,6 +32,8 @@ import { quarantineDamagedFiles, readClosedStoreLogPosition, startupStoreCheckBy
 const MAX_BACKLOG_BYTES = 64 << 20;
 /** A flush rewrites each changed page of the tree, so rare flushes save most writes to the disk. */
 const FLUSH_INTERVAL_MS = 30_000;
+/** A write buffer of this size is flushed immediately. */
+const FLUSH_BYTES = 8 << 20;
 /** The empty store with which a member runs until it has replaced a damaged one. It counts as a stale state. */
 const PLACEHOLDER = 'state-placeholder';
 
@@ -102,7 +104,7 @@ async function openStore(directory: string, { config, env, directories, openMach
   const store = openLmdbStore(directory, {
     clock: env.clock,
     flushIntervalMs: config.get(options.flushIntervalMs) ?? FLUSH_INTERVAL_MS,
-    flushBytes: config.get(options.flushBytes),
+    flushBytes: FLUSH_BYTES,
     measureDisk: () => diskSpace(directories.first),
   });
   const close = () => callbackToPromise((done) => store.close(done));

@@ -27,6 +27,11 @@ const options = new Set(tables.flatMap((table) => Object.values(table).map(({ ke
 const survey = (properties: Record<string, string>) =>
   findUnusedSettings(loadConfig(namenodeOptions, { properties, system }, namenodeConfigRules));
 
+test('an unknown rfs key is reported, and an internal key is not', () => {
+  const { missing, misspelt } = survey({ 'rfs.apply.slice': '5ms', 'rfs.journal.segment.bytes': '1m' });
+  assert.deepEqual([[...missing.values()], misspelt.size], [[['rfs.apply.slice']], 0]);
+});
+
 describe('the table of HDFS keys', () => {
   test("the table of HDFS keys classifies every key of Hadoop's default files that is not an rfs option", () => {
     const current = Object.keys(HDFS_DEFAULTS).filter((key) => !DEPRECATED_KEYS.has(key));

@@ -86,18 +86,12 @@ export const callQueueOptions = {
       'everything. The default is 0 with fewer than four cores, and otherwise the number of cores minus two, limited to 8 ' +
       'and to one for each GiB of memory.',
   }),
-  rpcCallsPerUser: defineOption({
-    key: 'rfs.rpc.user.calls.max',
-    type: integerSetting(1),
-    default: '8192',
-    help:
-      'Maximum number of outstanding calls per user. At this limit, the namenode stops reading from each of the ' +
-      "user's connections that has an outstanding call.",
-  }),
   openFilesPerUser: defineOption({
     key: 'rfs.namenode.open-files.max-per-user',
     type: integerSetting(1),
     default: '1000000',
-    help: 'Maximum number of files that one user can have open for writing in one nameservice.',
+    help:
+      'Maximum number of files that one user can have open for writing in one nameservice. Lower it to limit the ' +
+      "namenode's memory that one user can occupy.",
   }),
 };

@@ -137,7 +137,8 @@ export const commonOptions = {
     default: '2s',
     help:
       'A client or datanode disconnects from a namenode that has been silent for twice this time. A client fails ' +
-      'over sooner if another namenode reports that it is the leader.',
+      'over sooner if another namenode reports that it is the leader. Raise it if the network or the namenodes ' +
+      'often pause for longer.',
   }),
   rpcConnectTimeoutMs: defineOption({
     key: 'ipc.client.connect.timeout',
@@ -198,6 +199,7 @@ export const commonOptions = {
     type: integerSetting(1),
     default: '4096',
     help: 'Maximum number of outstanding calls per connection. At this limit, the server stops reading from the connection.',
+    internal: true,
   }),
   useDatanodeHostname: defineOption({
     key: 'dfs.client.use.datanode.hostname',
@@ -230,6 +232,8 @@ export const commonOptions = {
     key: 'rfs.close.timeout',
     type: durationSetting('ms', 1),
     default: '10s',
-    help: "Timeout for a graceful shutdown, after which the daemon's process exits.",
+    help:
+      "Timeout for a graceful shutdown, after which the daemon's process exits. Raise it if slow disks keep daemons " +
+      'from stopping cleanly.',
   }),
 };

@@ -139,7 +139,7 @@ export const datanodeOptions = {
     type: integerSetting(1, 256),
     help:
       'Number of worker threads that send, receive, verify and compress data. The default is four per data ' +
-      'directory, limited to the number of cores minus one, and to 32.',
+      'directory, limited to the number of cores minus one, and to 32. Lower it on a machine that also runs jobs.',
   }),
   maximumTransfers: defineOption({
     key: 'dfs.datanode.max.transfer.threads',
@@ -180,7 +180,8 @@ export const datanodeOptions = {
     default: '1d',
     help:
       'How long a datanode keeps replicas of blocks that are unknown to the namenode, unless space runs out. `rfs ' +
-      'dfsadmin -replicaTrash restore` restores them.',
+      'dfsadmin -replicaTrash restore` restores them. Raise it to have more time to notice a namenode that was ' +
+      'restored by mistake.',
   }),
   volumeChoice: defineOption({
     key: 'dfs.datanode.fsdataset.volume.choosing.policy',
@@ -214,7 +215,9 @@ export const datanodeOptions = {
     key: 'rfs.datanode.rewrite.bandwidthPerSec',
     type: byteSizeSetting(1),
     default: '16m',
-    help: 'Maximum rate at which a datanode compresses, decompresses or deduplicates replicas, in bytes per second.',
+    help:
+      'Maximum rate at which a datanode compresses, decompresses or deduplicates replicas, in bytes per second. ' +
+      'Raise it to finish sooner on datanodes with idle disks and cores.',
   }),
   volumesBalancedWithin: defineOption({
     key: 'dfs.datanode.available-space-volume-choosing-policy.balanced-space-threshold',
@@ -423,6 +426,7 @@ export const datanodeOptions = {
     help:
       'Time for which a datanode waits for clients and other datanodes, unless dfs.client.socket-timeout is longer. ' +
       'It waits half as long for a disk.',
+    internal: true,
   }),
   socketWriteTimeoutMs: defineOption({
     key: 'dfs.datanode.socket.write.timeout',

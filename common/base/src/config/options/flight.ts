@@ -13,18 +13,22 @@ export const flightOptions = {
     key: 'rfs.flight.workers',
     type: integerSetting(1, 1024),
     default: '16',
-    help: 'Maximum number of concurrent Flight requests, each served by its own process. One user can use half of them. Additional requests wait.',
+    help:
+      'Maximum number of concurrent Flight requests, each served by its own process. One user can use half of them. ' +
+      'Additional requests wait. Lower it if the machine lacks rfs.flight.worker.memory for each of them.',
   }),
   flightWorkerMemoryBytes: defineOption({
     key: 'rfs.flight.worker.memory',
     type: byteSizeSetting(256 * 1024 * 1024),
     default: '1g',
-    help: 'Memory limit of a Flight request. A request that exceeds it is aborted.',
+    help:
+      'Memory limit of a Flight request. A request that exceeds it is aborted. Raise it for files with large row ' +
+      'groups.',
   }),
   flightTimeoutMs: defineOption({
     key: 'rfs.flight.timeout',
     type: durationSetting('s', 100),
     default: '2m',
-    help: 'Idle timeout of a Flight request.',
+    help: 'Idle timeout of a Flight request. Raise it for clients that pause for longer between batches.',
   }),
 };

@@ -162,13 +162,17 @@ export const namenodeOptions = {
     key: 'rfs.namenode.parity-scan.bytes-per-second',
     type: byteSizeSetting(0),
     default: '1m',
-    help: 'Average read bandwidth per datanode for checking the parity of block groups, in bytes per second; 0 disables the check.',
+    help:
+      'Average read bandwidth per datanode for checking the parity of block groups, in bytes per second; 0 disables ' +
+      'the check. Raise it if a scan takes longer than its period.',
   }),
   parityScanPeriodMs: defineOption({
     key: 'rfs.namenode.parity-scan.period',
     type: durationSetting('h'),
     default: '504',
-    help: 'Minimum interval between the starts of two parity scans of all block groups.',
+    help:
+      'Minimum interval between the starts of two parity scans of all block groups. Shorten it to find wrong parity ' +
+      'sooner.',
   }),
   replicationStreams: defineOptionalOption({
     key: 'dfs.namenode.replication.max-streams',
@@ -435,7 +439,9 @@ export const namenodeOptions = {
     key: 'rfs.conversion.grace',
     type: durationSetting('ms'),
     default: '1h',
-    help: 'How long the former blocks of a converted file are kept for readers that opened it before.',
+    help:
+      'How long the former blocks of a converted file are kept for readers that opened it before. Raise it if jobs ' +
+      'keep files open for longer.',
   }),
 };
 

@@ -21,7 +21,9 @@ export const s3Options = {
     key: 'rfs.s3.workers',
     type: integerSetting(1, 256),
     flag: 'workers',
-    help: 'Number of threads that serve connections. The default is one per core, limited to one per 256 MiB of the memory limit, and to 16.',
+    help:
+      'Number of threads that serve connections. The default is one per core, limited to one per 256 MiB of the ' +
+      'memory limit, and to 16. Lower it on a machine that the gateway shares with other daemons.',
   }),
   s3Bucket: defineOptionalOption({
     key: 'rfs.s3.bucket.<name>',
@@ -47,13 +49,13 @@ export const s3Options = {
     type: stringSetting(),
     default: 'us-east-1',
     flag: 'region',
-    help: 'The region that the gateway reports.',
+    help: 'The region that the gateway reports. Set it if clients expect another region.',
   }),
   s3UploadLifetimeMs: defineOption({
     key: 'rfs.s3.upload.lifetime',
     type: durationSetting('s', 1000),
     default: '7d',
-    help: 'Time after which an incomplete upload is removed.',
+    help: 'Time after which an incomplete upload is removed. Shorten it to free the space of abandoned uploads sooner.',
   }),
   s3Principal: defineOptionalOption({
     key: 'rfs.s3.kerberos.principal',

@@ -19,7 +19,9 @@ export const cachingOptions = {
     key: 'rfs.cache.pool.max-entries',
     type: integerSetting(1),
     default: '1000000',
-    help: 'Maximum number of entries that a rescan lists per cache pool. Additional files are neither counted nor cached.',
+    help:
+      'Maximum number of entries that a rescan lists per cache pool. Additional files are neither counted nor ' +
+      'cached. Raise it for a pool with more files; rescans then take longer.',
   }),
   cachePoolsPerPage: defineOption({
     key: 'dfs.namenode.list.cache.pools.num.responses',

@@ -15,7 +15,7 @@ export const namespaceEventOptions = {
     key: 'rfs.events.retained.age',
     type: durationSetting('ms'),
     default: '7d',
-    help: 'Maximum age of the retained change events.',
+    help: 'Maximum age of the retained change events. Raise it if consumers of events can be down for longer.',
   }),
   eventsPerCall: defineOption({
     key: 'dfs.namenode.inotify.max.events.per.rpc',

@@ -66,6 +66,7 @@ export const nameDirectoryOptions = {
     type: durationSetting('ms'),
     default: '4s',
     help: 'Before a namenode creates a file system, it waits this long for datanodes and members that belong to an existing one.',
+    internal: true,
   }),
   formatNeedsAllMembers: defineOption({
     key: 'rfs.namenode.format.needs-all-members',

@@ -20,8 +20,9 @@ export const snapshotOptions = {
     type: byteSizeSetting(0),
     default: '1g',
     help:
-      'While the snapshots of a directory keep more than this size of replaced and deleted extended attributes and ACLs, ' +
-      'only superusers can create another one.',
+      'While the snapshots of a directory keep more than this size of replaced and deleted extended attributes and ' +
+      'ACLs, only superusers can create another one. Raise it for directories with many snapshots whose attributes ' +
+      'change often.',
   }),
   captureOpenFiles: defineOption({
     key: 'dfs.namenode.snapshot.capture.openfiles',

@@ -22,14 +22,14 @@ export const remoteStoreOptions = {
     key: 'rfs.store.timeout',
     type: durationSetting('ms', 1),
     default: '10s',
-    help: 'Timeout of each request to the remote store (rfs.store).',
+    help: 'Timeout of each request to the remote store (rfs.store). Raise it for a distant or heavily loaded store.',
   }),
   storeCacheBytes: defineOptionalOption({
     key: 'rfs.store.cache-bytes',
     type: byteSizeSetting(),
     help:
       "Size of a namenode's cache for rows of rfs.store. A row takes about 128 bytes, and a file has three rows. " +
-      'The default is an eighth of the memory limit, at most 256m.',
+      'The default is an eighth of the memory limit, at most 256m. Raise it if the files in use do not fit.',
   }),
   storeBufferBytes: defineOption({
     key: 'rfs.store.buffer-bytes',
@@ -37,6 +37,7 @@ export const remoteStoreOptions = {
     default: '64m',
     help:
       'Size of the buffer for changes that are applied but not yet written to rfs.store. While the store is ' +
-      'unavailable, changes are rejected once the buffer is half full.',
+      'unavailable, changes are rejected once the buffer is half full. Raise it to tolerate longer outages of the ' +
+      'store, or if long reads fail while many rows change.',
   }),
 };

@@ -13,13 +13,17 @@ export const undeleteOptions = {
     key: 'rfs.delete.retention.min-free',
     type: decimalSetting(0, 1),
     default: '0.1',
-    help: "While less than this fraction of the datanodes' capacity is free, deleted data is purged early, oldest first.",
+    help:
+      "While less than this fraction of the datanodes' capacity is free, deleted data is purged early, oldest " +
+      'first. Lower it to keep undelete working on a cluster that is normally fuller.',
   }),
   retentionMaxInodes: defineOption({
     key: 'rfs.delete.retention.max-files',
     type: integerSetting(1),
     default: '10000000',
-    help: 'Maximum number of deleted files and directories that a nameservice retains. Above it, entries are purged early.',
+    help:
+      'Maximum number of deleted files and directories that a nameservice retains. Above it, entries are purged ' +
+      'early. Raise it if more files are deleted within rfs.delete.retention.',
   }),
   retentionMaxMetadataBytes: defineOption({
     key: 'rfs.delete.retention.max-metadata-bytes',
@@ -27,6 +31,6 @@ export const undeleteOptions = {
     default: '8g',
     help:
       "Maximum space for retained deleted entries in a namenode's store, capped at 2.5% of its disk. Above it, " +
-      'entries are purged early.',
+      'entries are purged early. Raise it together with rfs.delete.retention.max-files.',
   }),
 };

@@ -160,7 +160,9 @@ export const httpSecurityOptions = {
     key: 'rfs.oidc.scopes',
     type: stringSetting(),
     default: 'openid profile',
-    help: 'Space-separated scopes that a login requests.',
+    help:
+      'Space-separated scopes that a login requests. Add the scope that the provider requires for the claim with ' +
+      'the groups.',
   }),
   oidcUserClaim: defineOption({
     key: 'rfs.oidc.user-claim',

@@ -53,6 +53,6 @@ export const delegationTokenOptions = {
     key: 'rfs.namenode.delegation.token.max-per-user',
     type: integerSetting(1, 2 ** 31 - 1),
     default: '100000',
-    help: 'Maximum number of delegation tokens per user.',
+    help: 'Maximum number of delegation tokens per user. Raise it for a service that runs more jobs as one user.',
   }),
 };
