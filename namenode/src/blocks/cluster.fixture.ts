@@ -15,6 +15,15 @@ import type {
 } from './types.js';
 import { BlockState, ReplicaState, StorageType } from './types.js';
 
+/** A test that needs a parity scan, the extension of safe mode or a separate limit of leases asks for it. */
+const HARNESS_CONFIG: BlockManagerConfig = {
+  ...DEFAULT_BLOCK_MANAGER_CONFIG,
+  parityScanBytesPerSecond: 0,
+  parityScanPeriodMs: 0,
+  safeModeExtensionMs: 0,
+  maxRfsReportLeases: undefined,
+};
+
 /** Random numbers with a seed, for tests (xorshift32). */
 function testRandom(seed: number): RandomSource {
   let state = seed | 1;
@@ -70,7 +79,7 @@ export class BlockManagerHarness {
   readonly delaysMs = new Map<number, number>();
 
   constructor(config: Partial<BlockManagerConfig> = {}, seed = 1) {
-    this.blocks = new BlockManager({ ...DEFAULT_BLOCK_MANAGER_CONFIG, ...config }, testRandom(seed), () => this.policy);
+    this.blocks = new BlockManager({ ...HARNESS_CONFIG, ...config }, testRandom(seed), () => this.policy);
   }
 
   /** Registers `count` datanodes on `racks` racks. Each one sends a heartbeat. */

@@ -1,133 +1,57 @@
-/** All settings of the block manager, with the names of the HDFS keys. */
-export interface BlockManagerConfig {
-  /** dfs.heartbeat.interval */
-  readonly heartbeatIntervalMs: number;
-  /** dfs.namenode.heartbeat.recheck-interval */
-  readonly heartbeatRecheckMs: number;
-  /** dfs.namenode.stale.datanode.interval */
-  readonly staleIntervalMs: number;
-  /** The same setting if the operator has set it. See `DatanodeLiveness`. */
-  readonly explicitSilenceMs?: number | undefined;
-  /** Three times dfs.datanode.outliers.report.interval: how long a datanode counts as slow after the last report. */
-  readonly slowReportMs: number;
-  /** dfs.namenode.avoid.read.stale.datanode */
-  readonly avoidStaleForRead: boolean;
-  /** dfs.namenode.avoid.write.stale.datanode */
-  readonly avoidStaleForWrite: boolean;
-  /**
-   * dfs.namenode.write.stale.datanode.ratio: if the fraction of silent datanodes is larger, silent datanodes are not
-   * avoided.
-   */
-  readonly staleRatioForWrite: number;
-  /** dfs.namenode.replication.min */
-  readonly minReplication: number;
-  /** dfs.namenode.safemode.replication.min: the safe mode counts a block when it has this many replicas. */
-  readonly safeModeMinReplication: number;
-  /** dfs.namenode.replication.max-streams. This and the next two are undefined unless set: see {@link datanodeRepairLimits}. */
-  readonly maxReplicationStreams: number | undefined;
-  /** dfs.namenode.replication.max-streams-hard-limit */
-  readonly replicationStreamsHardLimit: number | undefined;
-  /** dfs.namenode.replication.work.multiplier.per.iteration */
-  readonly replicationWorkMultiplier: number | undefined;
-  /** A shorter block is copied from a single datanode, which is cheaper than pulling ranges from all replicas. */
-  readonly minPulledCopyBytes: number;
-  /** dfs.namenode.redundancy.interval.seconds */
-  readonly redundancyIntervalMs: number;
-  /** dfs.namenode.reconstruction.pending.timeout-sec */
-  readonly pendingTimeoutMs: number;
-  /** rfs.namenode.parity-scan.bytes-per-second, for each datanode; 0 means no scan. */
-  readonly parityScanBytesPerSecond: number;
-  /** rfs.namenode.parity-scan.period */
-  readonly parityScanPeriodMs: number;
-  /**
-   * dfs.namenode.decommission.interval: the time between two passes that check the progress of decommissioning
-   * datanodes.
-   */
-  readonly decommissionIntervalMs: number;
-  /**
-   * dfs.namenode.maintenance.replication.min: the replicas of a block that must be available while others are in
-   * maintenance.
-   */
-  readonly maintenanceMinReplication: number;
-  /**
-   * dfs.replication: a block with this many replicas elsewhere does not prevent a datanode from being decommissioned.
-   */
-  readonly defaultReplication: number;
-  /** dfs.block.invalidate.limit: the maximum number of blocks in one invalidate command. */
-  readonly invalidateLimit: number;
-  /** No deletions are sent before this time, in monotonic ms (dfs.namenode.startup.delay.block.deletion.sec). */
-  readonly deletesFromMs: number;
-  /** dfs.namenode.max.full.block.report.leases */
-  readonly maxReportLeases: number;
-  /** Replaces `maxReportLeases` for the requests of rfs datanodes, which mostly send hashes. */
-  readonly maxRfsReportLeases?: number | undefined;
-  /** dfs.namenode.full.block.report.lease.length.ms */
-  readonly reportLeaseMs: number;
-  /** dfs.namenode.redundancy.considerLoad and .factor; with a factor of 0 the load is ignored. */
-  readonly considerLoadFactor: number;
-  /** rfs.namenode.placement.policy */
-  readonly placementPolicy: 'default' | 'ring';
-  /** dfs.block.replicator.classname: true if the replicas of a block belong on as many racks as possible. */
-  readonly rackFaultTolerant: boolean;
-  /** dfs.namenode.block-placement-policy.default.prefer-local-node */
-  readonly preferLocalNode: boolean;
-  /** dfs.namenode.block-placement.min-blocks-for.write */
-  readonly minBlocksForWrite: number;
-  /** dfs.namenode.safemode.threshold-pct */
-  readonly safeModeThreshold: number;
-  /** dfs.namenode.safemode.min.datanodes */
-  readonly safeModeMinDatanodes: number;
-  /** dfs.namenode.safemode.extension */
-  readonly safeModeExtensionMs: number;
-  /** True if the extension applies even after all storages of a saved block map have reported. */
-  readonly alwaysExtendsSafeMode: boolean;
-  /**
-   * The maximum number of queued reports about blocks that the applied log does not contain yet. Additional reports are
-   * dropped, and their storage is marked stale.
-   */
-  readonly pendingMessageLimit: number;
-  /** Ranges of 2^this block ids share a bucket in block reports. */
-  readonly bucketRangeBits: number;
+import { blockManagerOptions, type Config, loadConfig } from '@rfs/base/config/options';
+
+/** A slow peer report stays valid for this many intervals (SlowPeerTracker). */
+const SLOW_REPORT_INTERVALS = 3;
+/** An rfs datanode holds its lease mostly to compute hashes, which costs the namenode nothing. */
+const RFS_REPORT_LEASES = 48;
+
+/** All settings of the block manager. The table `blockManagerOptions` has their keys, defaults and meaning. */
+export type BlockManagerConfig = Readonly<ReturnType<typeof blockManagerConfig>>;
+
+/**
+ * The values of `blockManagerOptions`, the values that follow from them, and the constants that tests vary.
+ * @param startedMs the start of this namenode, in monotonic ms
+ */
+export function blockManagerConfig(config: Config, startedMs: number) {
+  const { considerLoad, deletionDelayMs, placementClass, replication, slowReportIntervalMs, ...values } =
+    config.getAll(blockManagerOptions);
+  const isSet = (name: keyof typeof values): boolean => config.sourceOf(blockManagerOptions[name]) !== 'default';
+  return {
+    ...values,
+    /** `staleIntervalMs` if the operator has set it. See `DatanodeLiveness`. */
+    explicitSilenceMs: isSet('staleIntervalMs') ? values.staleIntervalMs : undefined,
+    /** How long a datanode counts as slow after the last report. */
+    slowReportMs: SLOW_REPORT_INTERVALS * slowReportIntervalMs,
+    /** A block with this many replicas elsewhere does not prevent a datanode from being decommissioned. */
+    defaultReplication: replication,
+    /** No deletions are sent before this time, in monotonic ms. */
+    deletesFromMs: startedMs + deletionDelayMs,
+    /** Replaces `maxReportLeases` for the requests of rfs datanodes. */
+    maxRfsReportLeases: isSet('maxReportLeases') ? undefined : RFS_REPORT_LEASES,
+    /** With 0, the load is ignored. */
+    considerLoadFactor: considerLoad ? values.considerLoadFactor : 0,
+    /** True if the replicas of a block belong on as many racks as possible. */
+    rackFaultTolerant: placementClass.includes('RackFaultTolerant'),
+    safeModeMinReplication: values.safeModeMinReplication ?? values.minReplication,
+    /** True if the extension applies even after all storages of a saved block map have reported. */
+    alwaysExtendsSafeMode: isSet('safeModeExtensionMs'),
+    /** A shorter block is copied from a single datanode, which is cheaper than pulling ranges from all replicas. */
+    minPulledCopyBytes: 4 * 1024 * 1024,
+    /**
+     * The maximum number of queued reports about blocks that the applied log does not contain yet. Additional reports are
+     * dropped, and their storage is marked stale.
+     */
+    pendingMessageLimit: 1_000_000,
+    /** Ranges of 2^this block ids share a bucket in block reports. */
+    bucketRangeBits: 10,
+  };
 }
 
-/** HDFS's defaults (DFSConfigKeys of 3.4.1). */
-export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
-  heartbeatIntervalMs: 3000,
-  heartbeatRecheckMs: 300_000,
-  staleIntervalMs: 30_000,
-  slowReportMs: 5_400_000,
-  avoidStaleForRead: true,
-  avoidStaleForWrite: true,
-  staleRatioForWrite: 0.5,
-  minReplication: 1,
-  safeModeMinReplication: 1,
-  maxReplicationStreams: undefined,
-  replicationStreamsHardLimit: undefined,
-  replicationWorkMultiplier: undefined,
-  minPulledCopyBytes: 4 * 1024 * 1024,
-  redundancyIntervalMs: 3000,
-  pendingTimeoutMs: 300_000,
-  parityScanBytesPerSecond: 0,
-  parityScanPeriodMs: 0,
-  decommissionIntervalMs: 30_000,
-  maintenanceMinReplication: 1,
-  defaultReplication: 3,
-  invalidateLimit: 1000,
-  deletesFromMs: Number.NEGATIVE_INFINITY,
-  maxReportLeases: 6,
-  reportLeaseMs: 300_000,
-  considerLoadFactor: 2,
-  placementPolicy: 'default',
-  rackFaultTolerant: false,
-  preferLocalNode: true,
-  minBlocksForWrite: 1,
-  safeModeThreshold: 0.999,
-  safeModeMinDatanodes: 0,
-  alwaysExtendsSafeMode: false,
-  safeModeExtensionMs: 0,
-  pendingMessageLimit: 1_000_000,
-  bucketRangeBits: 10,
-};
+/** The settings of a namenode with an empty configuration that started long ago. */
+export const DEFAULT_BLOCK_MANAGER_CONFIG: BlockManagerConfig = blockManagerConfig(
+  loadConfig(blockManagerOptions, {}),
+  Number.NEGATIVE_INFINITY,
+);
 
 /** HDFS's defaults for its limits on repair. */
 const HDFS_REPAIR_LIMITS = { streams: 2, hardStreams: 4, workMultiplier: 2 };

@@ -1,7 +1,12 @@
 export { BlockManager } from './block-manager.js';
 export type { BlockChangesDuringLoad } from './block-map-updater.js';
 export { CacheReplicationPlan, cacheMemoryBytesOf } from './cache-plan.js';
-export { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from './config.js';
+export {
+  type BlockManagerConfig,
+  blockManagerConfig,
+  DEFAULT_BLOCK_MANAGER_CONFIG,
+  heartbeatExpiryMs,
+} from './config.js';
 export type { BlockRecoveryItem, DatanodeCommand } from './datanodes/commands.js';
 export type {
   BlockTransferItem,

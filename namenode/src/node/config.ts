@@ -5,8 +5,6 @@ import { ownNameservice } from '@rfs/client/namenodes';
 import type { ClusterSecret } from '@rfs/protocol/rpc';
 import { blockTokenFormatOf } from '@rfs/protocol/tokens';
 import type { DeleteRetentionLimits, TrashSettings } from '../active/index.js';
-import type { BlockManagerConfig } from '../blocks/index.js';
-import { DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
 import type {
   AuditSettings,
   BlockTokenSettings,
@@ -166,7 +164,7 @@ export function namespaceLimitsFromConfig(config: Config): NamespaceLimits {
     maxDirectoryItems: config.get(options.maximumDirectoryItems),
     minBlockSizeBytes: config.get(options.minimumBlockBytes),
     maxBlocksPerFile: config.get(options.maximumBlocksPerFile),
-    minReplication: config.get(options.replicationMinimum),
+    minReplication: config.get(options.minReplication),
     maxReplication: config.get(options.replicationMaximum),
     accessTimePrecisionMs: config.get(options.accessTimePrecisionMs),
     protectedDirectories: normalizeProtectedDirectories(config.get(options.protectedDirectories)),
@@ -187,53 +185,6 @@ export function defaultStoragePolicy(config: Config): StoragePolicy {
 function storagePolicyRule(config: Config): ServiceConfig['storagePolicies'] {
   if (!config.get(options.storagePolicies)) return 'off';
   return config.get(options.storagePoliciesBySuperusers) ? 'superusers' : 'on';
-}
-
-/** A slow peer report stays valid for this many intervals (SlowPeerTracker). */
-const SLOW_REPORT_INTERVALS = 3;
-/** An rfs datanode holds its lease mostly to compute hashes, which costs the namenode nothing. */
-const RFS_REPORT_LEASES = 48;
-
-/** @param startedMs the start of this namenode, in monotonic ms */
-export function blockManagerConfig(config: Config, startedMs: number): BlockManagerConfig {
-  const given = config.explicitKeys();
-  return {
-    ...DEFAULT_BLOCK_MANAGER_CONFIG,
-    heartbeatIntervalMs: config.get(options.heartbeatIntervalMs),
-    heartbeatRecheckMs: config.get(options.heartbeatRecheckMs),
-    staleIntervalMs: config.get(options.staleDatanodeMs),
-    explicitSilenceMs: given.includes(options.staleDatanodeMs.key) ? config.get(options.staleDatanodeMs) : undefined,
-    slowReportMs: SLOW_REPORT_INTERVALS * config.get(options.slowReportIntervalMs),
-    avoidStaleForRead: config.get(options.avoidStaleForRead),
-    avoidStaleForWrite: config.get(options.avoidStaleForWrite),
-    staleRatioForWrite: config.get(options.staleRatioForWrite),
-    minReplication: config.get(options.replicationMinimum),
-    parityScanBytesPerSecond: config.get(options.parityScanBytesPerSecond),
-    parityScanPeriodMs: config.get(options.parityScanPeriodMs),
-    maxReplicationStreams: config.get(options.replicationStreams),
-    replicationStreamsHardLimit: config.get(options.replicationStreamsHardLimit),
-    replicationWorkMultiplier: config.get(options.replicationWorkMultiplier),
-    redundancyIntervalMs: config.get(options.redundancyIntervalMs),
-    pendingTimeoutMs: config.get(options.pendingReconstructionTimeoutMs),
-    decommissionIntervalMs: config.get(options.decommissionIntervalMs),
-    maintenanceMinReplication: config.get(options.maintenanceReplicationMinimum),
-    defaultReplication: config.get(options.replication),
-    invalidateLimit: config.get(options.invalidateLimit),
-    deletesFromMs: startedMs + config.get(options.deletionDelayMs),
-    maxReportLeases: config.get(options.fullReportLeases),
-    maxRfsReportLeases: given.includes(options.fullReportLeases.key) ? undefined : RFS_REPORT_LEASES,
-    reportLeaseMs: config.get(options.fullReportLeaseMs),
-    considerLoadFactor: config.get(options.considerLoad) ? config.get(options.considerLoadFactor) : 0,
-    placementPolicy: config.get(options.placementPolicy),
-    rackFaultTolerant: config.get(options.placementClass).includes('RackFaultTolerant'),
-    minBlocksForWrite: config.get(options.minBlocksForWrite),
-    preferLocalNode: config.get(options.preferLocalNode),
-    safeModeThreshold: config.get(options.safemodeThreshold),
-    safeModeMinReplication: config.get(options.safemodeReplicationMinimum) ?? config.get(options.replicationMinimum),
-    safeModeMinDatanodes: config.get(options.safemodeMinimumDatanodes),
-    safeModeExtensionMs: config.get(options.safemodeExtensionMs),
-    alwaysExtendsSafeMode: given.includes(options.safemodeExtensionMs.key),
-  };
 }
 
 /** Undefined if block tokens are disabled. */

@@ -262,7 +262,10 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
     this.known = NEWEST_LOG_VERSION;
     this.cluster = cluster;
     this.self = self;
-    this.blocks = new BlockManager({ ...DEFAULT_BLOCK_MANAGER_CONFIG, safeModeMinDatanodes: 1 }, seededRandom(self));
+    this.blocks = new BlockManager(
+      { ...DEFAULT_BLOCK_MANAGER_CONFIG, safeModeMinDatanodes: 1, safeModeExtensionMs: 0, parityScanBytesPerSecond: 0 },
+      seededRandom(self),
+    );
     this.blocks.endRebuild(0 as GenerationStamp);
     if (!starts) this.blocks.setManualSafeMode(false);
     const store = new VerifiedStore(new MemoryStore());

@@ -231,7 +231,7 @@ test('the defaults of all tables are valid', () => {
   assert.equal(client.get(clientOptions.datanodeRestartTimeoutMs), 30_000);
   const namenode = loadConfig(namenodeOptions, { system }, namenodeConfigRules);
   assert.deepEqual(namenode.get(namenodeOptions.nameDirs), [{ type: 'DISK', path: '/tmp/hadoop-ann/dfs/name' }]);
-  assert.equal(namenode.get(namenodeOptions.safemodeThreshold), 0.999);
+  assert.equal(namenode.get(namenodeOptions.safeModeThreshold), 0.999);
   assert.equal(namenode.get(namenodeOptions.heartbeatIntervalMs), 3000);
   const datanode = loadConfig(datanodeOptions, { system }, datanodeConfigRules);
   assert.deepEqual(datanode.get(datanodeOptions.dataAddress), { host: '0.0.0.0', port: 9866 });

@@ -2,7 +2,7 @@ import { assert } from '../assert/index.js';
 import { pushAll } from '../collections/index.js';
 import { ConfigError, type ConfigProblem } from './errors.js';
 import type { XmlProperty } from './hadoop-xml.js';
-import type { Option, OptionTable } from './option.js';
+import { defaultOf, type Option, type OptionTable, type OptionValues } from './option.js';
 import { type ConfigSnapshot, RawConfigProperties, type SubstitutionVariables } from './properties.js';
 import { isSecretSetting, redactUrlPassword, SENSITIVE_KEYS_SETTING } from './secrets.js';
 
@@ -46,6 +46,12 @@ export class Config {
   get<T>(option: Option<T>): T {
     assert(this.values.has(option.key), `${option.key} is not in the loaded table of options`);
     return this.values.get(option.key) as T;
+  }
+
+  /** The values of all options of `table`, which must be a part of the loaded table. */
+  getAll<Table extends OptionTable>(table: Table): OptionValues<Table> {
+    const entries = Object.entries(table).map(([name, option]) => [name, this.get(option)]);
+    return Object.fromEntries(entries) as OptionValues<Table>;
   }
 
   /**
@@ -158,6 +164,7 @@ function parse(table: OptionTable, properties: RawConfigProperties, rules: reado
     pushAll(problems, badMatches(option, properties));
     const raw = properties.get(option.key);
     const set = raw !== undefined && raw.value !== '' ? raw : undefined;
+    // A default that contains a reference is among the properties, and so it counts as set.
     const value = set === undefined ? defaultOf(option) : option.type.parse(set.value);
     if (set !== undefined && value === undefined) {
       problems.push({ key: option.key, ...set, expected: `${option.type.expects} is expected` });
@@ -179,13 +186,6 @@ function parse(table: OptionTable, properties: RawConfigProperties, rules: reado
   }
   if (problems.length > 0) throw new ConfigError(problems);
   return config;
-}
-
-/**
- * The value of a default without `${...}`. Defaults that contain references are among the properties and count as set.
- */
-function defaultOf(option: Option<unknown>): unknown {
-  return option.defaultText === undefined ? undefined : option.type.parse(option.defaultText);
 }
 
 function collect(table: OptionTable, sources: ConfigSources): RawConfigProperties {

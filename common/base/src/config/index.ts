@@ -10,7 +10,14 @@ export { editDistance } from './hadoop/similar-keys.js';
 export { findUnusedSettings } from './hadoop/unused-settings.js';
 export { renderUnusedSettingsPage } from './hadoop/unused-settings-page.js';
 export { formatHadoopXml, parseHadoopXml, type XmlProperty } from './hadoop-xml.js';
-export { defineOption, defineOptionalOption, type Option, type OptionTable } from './option.js';
+export {
+  defaultOf,
+  defineOption,
+  defineOptionalOption,
+  type Option,
+  type OptionTable,
+  type OptionValues,
+} from './option.js';
 export type { OptionType } from './option-types.js';
 export * as types from './option-types.js';
 export { balancerOptions } from './options/balancer.js';
@@ -19,6 +26,7 @@ export { clientConfigRules, clientOptions } from './options/client.js';
 export { datanodeConfigRules, datanodeOptions } from './options/datanode.js';
 export { flightOptions } from './options/flight.js';
 export { namenodeConfigRules, namenodeOptions } from './options/namenode.js';
+export { replicatorOptions } from './options/raft.js';
 export { s3Options } from './options/s3.js';
 export { accessPolicyOptions } from './options/security/access-policies.js';
 export { credentialProviderOptions } from './options/security/credential-providers.js';

@@ -27,6 +27,11 @@ export interface Option<T> {
 /** Options by the names that the code uses for them. */
 export type OptionTable = Readonly<Record<string, Option<unknown>>>;
 
+/** The values of a table's options, by the same names. */
+export type OptionValues<Table extends OptionTable> = {
+  readonly [Name in keyof Table]: Table[Name] extends Option<infer T> ? T : never;
+};
+
 interface Declaration<T> {
   readonly key: string;
   readonly type: OptionType<T>;
@@ -46,6 +51,11 @@ export function defineOption<T extends {}>(declaration: Declaration<T> & { reado
 /** Declares an option that is undefined unless it is set. */
 export function defineOptionalOption<T extends {}>(declaration: Declaration<T>): Option<T | undefined> {
   return declare<T | undefined>(declaration as Declaration<T & {}>, undefined);
+}
+
+/** The default of an option. It must not contain a `${...}` reference, which only a loaded configuration can resolve. */
+export function defaultOf<T>({ type, defaultText }: Option<T>): T {
+  return (defaultText === undefined ? undefined : type.parse(defaultText)) as T;
 }
 
 function declare<T>(declaration: Declaration<T & {}>, defaultText: string | undefined): Option<T> {

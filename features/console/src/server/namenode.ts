@@ -34,7 +34,7 @@ export const consoleNamenodeFeature: NamenodeFeature = {
   },
   async start({ config, env, api, service, rpcAddress, machine, blocks, scheduler, scans, state }) {
     const { clock } = env;
-    const staleIntervalMs = config.get(options.staleDatanodeMs);
+    const staleIntervalMs = config.get(options.staleIntervalMs);
     return createConsoleEndpoints(api, {
       clock,
       service,

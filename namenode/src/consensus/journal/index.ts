@@ -3,4 +3,4 @@ export { journalHasEntry } from './has-entry.js';
 export type { LogResetPosition } from './headers.js';
 export { inspectJournal, type JournalCopySummary } from './inspect.js';
 export { Journal, MAX_LOG_ENTRY_BYTES } from './journal.js';
-export type { JournalObserver, JournalOptions } from './options.js';
+export { JOURNAL_WRITE_BYTES, type JournalObserver, type JournalOptions } from './options.js';

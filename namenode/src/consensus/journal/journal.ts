@@ -15,7 +15,7 @@ import {
 } from './format.js';
 import { type JournalIdentity, type LogResetPosition, logResetSegmentHeader, nextSegmentHeader } from './headers.js';
 import { clearJournalLossMarkers, readJournalLossMarkers, writeJournalLossMarker } from './loss-marker.js';
-import type { JournalObserver, JournalOptions } from './options.js';
+import { JOURNAL_SEGMENT_BYTES, JOURNAL_WRITE_BYTES, type JournalObserver, type JournalOptions } from './options.js';
 import { recoverJournal } from './recovery.js';
 import type { MembershipRecord } from './segment.js';
 import { scrubJournalSegment } from './segment.js';
@@ -80,8 +80,8 @@ export class Journal implements PersistedRaftLog {
     this.random = options.random;
     this.clock = options.clock;
     this.observer = options.observer;
-    this.segmentBytes = options.segmentBytes ?? 32 << 20;
-    this.writeBytes = options.writeBytes ?? 8 << 20;
+    this.segmentBytes = options.segmentBytes ?? JOURNAL_SEGMENT_BYTES;
+    this.writeBytes = options.writeBytes ?? JOURNAL_WRITE_BYTES;
     this.batch = new JournalWriteBatch(1 << 20, options.frameBytes ?? 1 << 20);
     this.contents = contents;
     this.identity = contents.active?.header;

@@ -1,4 +1,9 @@
+import { defaultOf, replicatorOptions } from '@rfs/base/config';
 import type { Clock, Disk, Random } from '@rfs/base/env';
+
+/** The defaults of `JournalOptions`. */
+export const JOURNAL_SEGMENT_BYTES = defaultOf(replicatorOptions.segmentBytes);
+export const JOURNAL_WRITE_BYTES = 4 << 20;
 
 /**
  * Receives the results of appends. The methods are called in later event-loop iterations, never from inside `append`.

@@ -1,54 +1,30 @@
+import { loadConfig, replicatorOptions } from '@rfs/base/config';
 import type { Clock, Disk, Random } from '@rfs/base/env';
+import { JOURNAL_WRITE_BYTES } from '../journal/index.js';
 import type { RaftMessage } from '../raft/index.js';
 import type { Defer, LogApplier, ReplicationObserver, StateTransfer } from './types.js';
 
 /** The limits of the replicator, and what happens when they are reached. */
-export interface ReplicatorLimits {
-  /** The maximum number of proposals that wait to be applied. Additional proposals get a RetriableException. */
-  readonly waitingCount: number;
-  /** The maximum total size of the waiting proposals. */
-  readonly waitingBytes: number;
-  /** The maximum number of entries in one transaction of the state machine. */
-  readonly applyCount: number;
-  /** The maximum total size of the entries in one transaction. */
-  readonly applyBytes: number;
-  /** After this long the apply loop lets other work run. */
-  readonly applySliceMs: number;
-  /** When the state machine is congested, the apply loop checks again after this long. */
-  readonly applyPauseMs: number;
-  /** The journal keeps up to this many bytes of entries that are applied and durable elsewhere. */
-  readonly retainedBytes: number;
-  /** The maximum time for which the journal retains entries that are applied and durable elsewhere. */
-  readonly retainedMs: number;
-  /** Writes are rejected when the journal reaches this size with entries that must not be removed. */
-  readonly maxJournalBytes: number;
-  /** The size of a journal segment. */
-  readonly segmentBytes: number;
-  /** The maximum number of bytes of one write to the journal. */
-  readonly writeBytes: number;
-  /** The delay before a write that failed on a full disk is retried. */
-  readonly fullRetryMs: number;
-  /**
-   * A leader steps down when its journal has not responded for this long while the journals of others have; see {@link
-   * HungDiskMonitor}.
-   */
-  readonly diskLimitMs: number;
-}
+export type ReplicatorLimits = Readonly<typeof DEFAULT_REPLICATOR_LIMITS>;
 
-export const DEFAULT_REPLICATOR_LIMITS: ReplicatorLimits = {
+export const DEFAULT_REPLICATOR_LIMITS = {
+  ...loadConfig(replicatorOptions, {}).getAll(replicatorOptions),
+  /** The maximum number of proposals that wait to be applied. Additional proposals get a RetriableException. */
   waitingCount: 100_000,
-  waitingBytes: 64 << 20,
+  /** The maximum number of entries in one transaction of the state machine. */
   applyCount: 512,
+  /** The maximum total size of the entries in one transaction. */
   applyBytes: 1 << 20,
+  /** After this long the apply loop lets other work run. */
   applySliceMs: 10,
+  /** When the state machine is congested, the apply loop checks again after this long. */
   applyPauseMs: 5,
-  retainedBytes: 64 << 20,
+  /** The maximum time for which the journal retains entries that are applied and durable elsewhere. */
   retainedMs: 86_400_000,
-  maxJournalBytes: Number.MAX_SAFE_INTEGER,
-  segmentBytes: 32 << 20,
-  writeBytes: 4 << 20,
+  /** The maximum number of bytes of one write to the journal. */
+  writeBytes: JOURNAL_WRITE_BYTES,
+  /** The delay before a write that failed on a full disk is retried. */
   fullRetryMs: 1000,
-  diskLimitMs: 1000,
 };
 
 /** The connection to the other members, and the timing of elections. */

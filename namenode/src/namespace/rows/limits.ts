@@ -40,6 +40,10 @@ export interface NamespaceLimits {
   readonly deleteRetentionMs: number;
 }
 
+/**
+ * The limits while the log has not set them. They are a part of the log's format, and so they do not follow the
+ * options' defaults, which a release may change.
+ */
 export const DEFAULT_NAMESPACE_LIMITS: NamespaceLimits = {
   permissionsEnabled: true,
   maxComponentLengthBytes: 255,

@@ -1,4 +1,4 @@
-import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { type Config, namenodeOptions as options, replicatorOptions } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
@@ -130,13 +130,7 @@ export async function openRaftMember(
           lastId: FIRST_MEMBER_ID,
           members: [{ ...nodeConfig.node, id: FIRST_MEMBER_ID }],
         }),
-      limits: {
-        diskLimitMs: config.get(options.diskLimitMs),
-        waitingBytes: config.get(options.maximumProposalBytes),
-        segmentBytes: config.get(options.segmentBytes),
-        retainedBytes: config.get(options.retainedJournalBytes),
-        maxJournalBytes: config.get(options.maximumJournalBytes),
-      },
+      limits: config.getAll(replicatorOptions),
     },
     versions,
     isLowOnSpace: () => directories.reserve.isLow,

@@ -48,8 +48,8 @@ export function openFsck(namenode: Namenode, lifecycle: Lifecycle): Fsck {
     {
       defaultReplication: config.get(options.replication),
       defaultStoragePolicy: defaultStoragePolicy(config),
-      minReplication: config.get(options.replicationMinimum),
-      staleIntervalMs: config.get(options.staleDatanodeMs),
+      minReplication: config.get(options.minReplication),
+      staleIntervalMs: config.get(options.staleIntervalMs),
     },
     (request, user, done) => void rescue(request, user).then(done),
   );

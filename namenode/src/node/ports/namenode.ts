@@ -60,7 +60,7 @@ export function createNamenodeStatusView(
     startedMs,
     maxObjects: config.get(options.maximumObjects),
     nameDirs: () => ({ active: directories.working, failed: directories.failed }),
-    staleIntervalMs: config.get(options.staleDatanodeMs),
+    staleIntervalMs: config.get(options.staleIntervalMs),
     rpc: () => ({
       ...rpc.stats,
       port: rpc.port,

@@ -165,8 +165,8 @@ function startCheckpointer(
     member: replicator,
     dueAfterEntries: config.get(options.checkpointEntries),
     journalBytes: {
-      retained: Math.max(config.get(options.retainedJournalBytes), config.get(options.segmentBytes)),
-      max: config.get(options.maximumJournalBytes),
+      retained: Math.max(config.get(options.retainedBytes), config.get(options.segmentBytes)),
+      max: config.get(options.maxJournalBytes),
     },
     isTrusted: () => integrity.isTrusted,
   });

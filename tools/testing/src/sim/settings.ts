@@ -112,6 +112,8 @@ export const SIM_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   decommissionIntervalMs: 2000,
   pendingTimeoutMs: 8000,
   maxReportLeases: 2,
+  maxRfsReportLeases: undefined,
+  safeModeExtensionMs: 0,
   bucketRangeBits: 1,
   reportLeaseMs: 5000,
   considerLoadFactor: 0,

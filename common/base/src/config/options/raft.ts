@@ -8,8 +8,53 @@ import {
   stringSetting,
 } from '../option-types.js';
 
+/** Limits of the Raft replicator, which reads them by these names. */
+export const replicatorOptions = {
+  diskLimitMs: defineOption({
+    key: 'rfs.raft.disk-timeout',
+    type: durationSetting('ms', 10),
+    default: '1s',
+    help:
+      "If the leader's journal disk is unresponsive for this long, a member with a working disk takes over. After " +
+      'five times as long, the disk is considered hung. Raise it on disks whose syncs often take longer, such as ' +
+      'network volumes.',
+  }),
+  waitingBytes: defineOption({
+    key: 'rfs.raft.proposals.max-bytes',
+    type: byteSizeSetting(1024 * 1024),
+    default: '64m',
+    help: 'Maximum size of the changes waiting for the journal. Above it, clients are told to retry later.',
+    internal: true,
+  }),
+  segmentBytes: defineOption({
+    key: 'rfs.journal.segment.bytes',
+    type: byteSizeSetting(64 * 1024, 1024 ** 3),
+    default: '16m',
+    help: 'Size at which a journal segment is closed and a new one is started. The newest segment is read in full at startup.',
+    internal: true,
+  }),
+  retainedBytes: defineOption({
+    key: 'rfs.journal.retained.bytes',
+    type: byteSizeSetting(0),
+    default: '256m',
+    help:
+      'Amount of applied journal that is retained for lagging followers. A follower that is further behind receives ' +
+      'a snapshot. Raise it if the namespace is large and restarted followers often need a snapshot.',
+  }),
+  maxJournalBytes: defineOption({
+    key: 'rfs.journal.max-bytes',
+    type: byteSizeSetting(1024 * 1024),
+    default: '16g',
+    help:
+      'Maximum size of the journal entries that are still needed. At this size, changes are blocked. Up to half of ' +
+      'it is used for entries that are retained while a member fetches a snapshot. Lower it on a small disk, or ' +
+      'raise it to tolerate a longer outage of a namenode.',
+  }),
+};
+
 /** Settings of Raft and its journal. The keys are rfs's own, because HDFS stores its edits in another way. */
 export const raftOptions = {
+  ...replicatorOptions,
   peers: defineOptionalOption({
     key: 'rfs.raft.peers',
     type: addressListSetting(),
@@ -43,52 +88,12 @@ export const raftOptions = {
     default: '100ms',
     help: 'Interval between heartbeats of an idle leader.',
   }),
-  diskLimitMs: defineOption({
-    key: 'rfs.raft.disk-timeout',
-    type: durationSetting('ms', 10),
-    default: '1s',
-    help:
-      "If the leader's journal disk is unresponsive for this long, a member with a working disk takes over. After " +
-      'five times as long, the disk is considered hung. Raise it on disks whose syncs often take longer, such as ' +
-      'network volumes.',
-  }),
-  maximumProposalBytes: defineOption({
-    key: 'rfs.raft.proposals.max-bytes',
-    type: byteSizeSetting(1024 * 1024),
-    default: '64m',
-    help: 'Maximum size of the changes waiting for the journal. Above it, clients are told to retry later.',
-    internal: true,
-  }),
-  segmentBytes: defineOption({
-    key: 'rfs.journal.segment.bytes',
-    type: byteSizeSetting(64 * 1024, 1024 ** 3),
-    default: '16m',
-    help: 'Size at which a journal segment is closed and a new one is started. The newest segment is read in full at startup.',
-    internal: true,
-  }),
-  retainedJournalBytes: defineOption({
-    key: 'rfs.journal.retained.bytes',
-    type: byteSizeSetting(0),
-    default: '256m',
-    help:
-      'Amount of applied journal that is retained for lagging followers. A follower that is further behind receives ' +
-      'a snapshot. Raise it if the namespace is large and restarted followers often need a snapshot.',
-  }),
   durableIntervalMs: defineOption({
     key: 'rfs.journal.compaction.interval',
     type: durationSetting('ms', 1),
     default: '60s',
     help: 'Interval between log compactions, in which a namenode flushes its store so that old journal entries can be deleted.',
     internal: true,
-  }),
-  maximumJournalBytes: defineOption({
-    key: 'rfs.journal.max-bytes',
-    type: byteSizeSetting(1024 * 1024),
-    default: '16g',
-    help:
-      'Maximum size of the journal entries that are still needed. At this size, changes are blocked. Up to half of ' +
-      'it is used for entries that are retained while a member fetches a snapshot. Lower it on a small disk, or ' +
-      'raise it to tolerate a longer outage of a namenode.',
   }),
   scrubIntervalMs: defineOption({
     key: 'rfs.namenode.scrub.interval',

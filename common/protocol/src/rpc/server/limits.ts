@@ -1,5 +1,4 @@
-import { type Config, clientOptions as options } from '@rfs/base/config';
-import { LISTEN_BACKLOG } from '@rfs/base/network';
+import { type Config, defaultOf, type Option, clientOptions as options } from '@rfs/base/config';
 
 /** Counters of a server. Only the server changes them. */
 export interface RpcServerStats {
@@ -80,12 +79,11 @@ export interface RpcLimits {
   readonly stalledMs: number;
 }
 
+/** The limit if ipc.server.max.connections is 0. */
+const MAX_CONNECTIONS = 20_000;
+
 export const DEFAULT_RPC_LIMITS: RpcLimits = {
-  maxFrameBytes: 64 * 1024 * 1024,
-  listenBacklog: LISTEN_BACKLOG,
-  noDelay: true,
-  maxConnections: 20_000,
-  maxCallsPerConnection: 4096,
+  ...configurableLimits(defaultOf),
   maxCallsPerUser: 8192,
   maxCallBytesPerUser: 128 * 1024 * 1024,
   maxUnfinishedBytesPerUser: 64 * 1024 * 1024,
@@ -97,7 +95,6 @@ export const DEFAULT_RPC_LIMITS: RpcLimits = {
   closeAtPendingBytes: 256 * 1024 * 1024,
   maxBufferedBytes: 1024 * 1024 * 1024,
   idleThreshold: 4000,
-  idleMs: 20_000,
   stalledMs: 120_000,
 };
 
@@ -125,13 +122,16 @@ export function workerRpcLimits(given: Partial<RpcLimits>, count: number): RpcLi
 
 /** The limits of a daemon's RPC port, from its configuration. */
 export function rpcLimitsFrom(config: Config): Partial<RpcLimits> {
-  const maxConnections = config.get(options.rpcMaximumConnections);
+  return configurableLimits((option) => config.get(option));
+}
+
+function configurableLimits(get: <T>(option: Option<T>) => T) {
   return {
-    maxFrameBytes: config.get(options.rpcMaximumRequestBytes),
-    maxCallsPerConnection: config.get(options.rpcCallsPerConnection),
-    listenBacklog: config.get(options.rpcListenBacklog),
-    noDelay: config.get(options.rpcNoDelay),
-    idleMs: 2 * config.get(options.rpcMaximumIdleMs),
-    ...(maxConnections === 0 ? {} : { maxConnections }),
+    maxFrameBytes: get(options.rpcMaximumRequestBytes),
+    maxCallsPerConnection: get(options.rpcCallsPerConnection),
+    listenBacklog: get(options.rpcListenBacklog),
+    noDelay: get(options.rpcNoDelay),
+    idleMs: 2 * get(options.rpcMaximumIdleMs),
+    maxConnections: get(options.rpcMaximumConnections) || MAX_CONNECTIONS,
   };
 }

@@ -86,6 +86,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   '@rfs/base/bytes',
   '@rfs/base/checksum',
   '@rfs/base/collections',
+  '@rfs/base/config/options',
   '@rfs/base/failure',
   '@rfs/base/ids',
   '@rfs/base/loss-report',
