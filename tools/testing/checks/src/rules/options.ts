@@ -2,6 +2,8 @@ import { createFinding, type Finding, type Project } from './finding.js';
 
 const TABLES = /^common\/base\/src\/config\/options\/|^features\/[\w-]+\/src\/settings\.ts$/;
 const CONFIG = 'common/base/src/config/';
+/** A property access, or a destructuring pattern. */
+const PROPERTY_READ = /\.\s*\w+|\{[\w\s,:.=]+\}(?=:|\s*=\s)/g;
 
 /**
  * Options of the configuration tables that have no effect: no product code reads them by their name, and no default of
@@ -13,11 +15,11 @@ export function findUnusedConfigOptions({ files }: Project): Finding[] {
     !(path.startsWith(CONFIG) || TABLES.test(path)) || path === `${CONFIG}secure.ts`;
   const readers = files.filter((file) => !file.test && isReader(file.path));
   const readNames = new Set(
-    readers.flatMap(({ code }) => Array.from(code.matchAll(/\.\s*(\w+)/g), ([, name]) => name)),
+    readers.flatMap(({ code }) => (code.match(PROPERTY_READ) ?? []).flatMap((read) => read.match(/\w+/g) ?? [])),
   );
   const texts = tables.map((file) => file.text);
   return tables.flatMap((file) =>
-    [...file.text.matchAll(/^ {2}(\w+): (?:option|optional)\(\{\s*key: '([^']+)'/gm)].flatMap((match) => {
+    [...file.text.matchAll(/^ {2}(\w+): define(?:Optional)?Option\(\{\s*key: '([^']+)'/gm)].flatMap((match) => {
       const [, name, key] = match as unknown as [string, string, string];
       if (readNames.has(name) || texts.some((text) => text.includes(`\${${key}}`))) return [];
       return [

@@ -184,18 +184,18 @@ test('options: each declared option must be read by its name, or by its key in t
     project({
       'common/base/src/config/options/client.ts': [
         'export const clientOptions = {',
-        "  used: option({ key: 'a.used', type: text() }),",
-        '  idle: option({',
+        "  used: defineOption({ key: 'a.used', type: text() }),",
+        '  idle: defineOption({',
         "    key: 'a.idle',",
         '  }),',
-        "  base: optional({ key: 'a.base', type: text() }),",
+        "  base: defineOptionalOption({ key: 'a.base', type: text() }),",
         // biome-ignore lint/suspicious/noTemplateCurlyInString: Hadoop's own syntax
-        "  derived: option({ key: 'a.derived', default: '${a.base}/x' }),",
+        "  derived: defineOption({ key: 'a.derived', default: '${a.base}/x' }),",
         '};',
       ].join('\n'),
       'common/base/src/config/rules.ts': 'options.idle;',
       'common/client/src/streams/a.test.ts': 'options.idle;',
-      'common/client/src/streams/a.ts': 'config.get(clientOptions.used); config.get(o.derived);',
+      'common/client/src/streams/a.ts': 'config.get(clientOptions.used); const { derived } = config.getAll(o);',
     }),
   );
   assert.deepEqual(offenders(findings), ['common/base/src/config/options/client.ts:3']);
