@@ -7,7 +7,8 @@ const providersOfSslFile = (side: 'server' | 'client') =>
   defineOptionalOption({
     key: `rfs.ssl.${side}.credential.provider.path`,
     type: listSetting(),
-    help: `Credential files with the passwords ssl.${side}.*. In ssl-${side}.xml, ${KEY} sets this too.`,
+    help: `Credential files with the passwords ssl.${side}.*. It is set by ${KEY} in ssl-${side}.xml.`,
+    internal: true,
   });
 
 /** Where passwords are looked up before the settings (Configuration.getPassword). */
