@@ -1,3 +1,4 @@
+import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import { BandwidthThrottler } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { ScanPacer } from '../scanner/index.js';
@@ -12,11 +13,16 @@ const MAX_ERRORS = 5;
 /** The syncs and renames of a move count as this many bytes, so that small replicas do not keep the disks busy. */
 const MOVE_COST_BYTES = 256 * 1024;
 
-export interface DiskBalancerSettings {
-  readonly enabled: boolean;
-  readonly bytesPerSecond: number;
-  /** A volume receives replicas while its utilization (0 to 1) is more than this below the mean of its storage type. */
-  readonly threshold: number;
+export type DiskBalancerSettings = Readonly<ReturnType<typeof diskBalancerSettings>>;
+
+/** Reads the settings of the disk balancer. */
+export function diskBalancerSettings(config: Config) {
+  return {
+    enabled: config.get(options.diskBalancer),
+    bytesPerSecond: config.get(options.diskBalancerMegabytes) * 1024 * 1024,
+    /** A volume receives replicas while its utilization (0 to 1) is more than this below the mean of its storage type. */
+    threshold: config.get(options.diskBalancerThreshold) / 100,
+  };
 }
 
 /**

@@ -1,1 +1,1 @@
-export { DiskBalancer, type DiskBalancerSettings } from './disk-balancer.js';
+export { DiskBalancer, type DiskBalancerSettings, diskBalancerSettings } from './disk-balancer.js';

@@ -5,20 +5,24 @@ import { BandwidthThrottler } from '@rfs/base/env';
 import { type SlowOperation, SlowOperationLog } from '@rfs/base/slow-operations';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
+import { diskBalancerSettings } from '../disk-balancer/index.js';
 import {
   BlockPoolService,
   ClientWriterChecks,
   type DatanodeIdentity,
   KnownDatanodeAddresses,
 } from '../reports/index.js';
+import { scanSettings } from '../scanner/index.js';
 import { type NamespaceIdentity, type ReplicaStore, type SlowDisk, saveReplicaMaps } from '../store/index.js';
 import {
   newSharedCounterMemory,
   newTrafficThrottles,
   PeerLatencies,
   ShortCircuitRegistry,
+  slowPeerLimits,
   type TransferCounters,
   transferCountersForThread,
+  transferSettings,
 } from '../transfer/index.js';
 import {
   ConnectionLimits,
@@ -41,15 +45,7 @@ import {
 } from './metrics/metrics.js';
 import { publishScanMetrics } from './metrics/scan-metrics.js';
 import { openShortCircuitListener, publishShortCircuitMetrics } from './ports/short-circuit.js';
-import {
-  createVolumeChoosingPolicy,
-  diskBalancerSettings,
-  reconstructionSettings,
-  scanSettings,
-  slowPeerLimits,
-  transferSettings,
-  workerCount,
-} from './settings.js';
+import { createVolumeChoosingPolicy, reconstructionSettings, workerCount } from './settings.js';
 import { BlockPool } from './storage/block-pool.js';
 import { openReplicaCache } from './storage/cache.js';
 import type { Disks } from './storage/disks.js';

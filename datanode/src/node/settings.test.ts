@@ -1,14 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { clientOptions, datanodeOptions, findUnusedSettings, loadConfig } from '@rfs/base/config';
-import {
-  diskSettings,
-  reservedSpaceOf,
-  stripedReadSettings,
-  transferSettings,
-  volumeLocations,
-  workerCount,
-} from './settings.js';
+import { transferSettings } from '../transfer/index.js';
+import { diskSettings, reservedSpaceOf, stripedReadSettings, volumeLocations, workerCount } from './settings.js';
 
 function workers(cores: number, disks: number, given: Readonly<Record<string, string>> = {}): number {
   const directories = Array.from({ length: disks }, (_, disk) => `/disk${disk}`).join(',');

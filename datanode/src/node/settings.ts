@@ -4,18 +4,15 @@ import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import { blockTokenFormatOf } from '@rfs/protocol/tokens';
-import type { DiskBalancerSettings } from '../disk-balancer/index.js';
-import type { NamenodeActorIntervals, RepairLimits } from '../reports/index.js';
-import type { ScanSettings } from '../scanner/index.js';
+import type { RepairLimits } from '../reports/index.js';
 import {
   AvailableSpacePolicy,
   type DiskTimeouts,
   RoundRobinPolicy,
-  type SlowDiskSettings,
   type VolumeChoosingPolicy,
   type VolumeLocation,
 } from '../store/index.js';
-import type { BandwidthLimits, BlockAccessSettings, SlowPeerLimits, TransferSettings } from '../transfer/index.js';
+import { type BandwidthLimits, type BlockAccessSettings, transferSettings } from '../transfer/index.js';
 
 import type { ReconstructionSettings } from '../workers/index.js';
 
@@ -34,41 +31,11 @@ export function workerCount(config: Config, cores = usableCores()): number {
   );
 }
 
-/** A site file that is shared with clients may have a short timeout for them, which must not shorten the datanode's. */
-function socketTimeoutMs(config: Config): number {
-  return Math.max(config.get(options.socketTimeoutMs), config.get(options.minSocketTimeoutMs));
-}
-
 export function diskSettings(config: Config): { timeouts: DiskTimeouts; syncsBehindWrites: boolean | undefined } {
   return {
     // The stall timeout must be shorter than the socket timeout, or a neighbouring datanode would be blamed.
-    timeouts: { stallMs: socketTimeoutMs(config) / 2, failureMs: config.get(options.diskTimeoutMs) },
+    timeouts: { stallMs: transferSettings(config).readTimeoutMs / 2, failureMs: config.get(options.diskTimeoutMs) },
     syncsBehindWrites: config.get(options.syncBehindWrites),
-  };
-}
-
-export function slowDiskSettings(config: Config): SlowDiskSettings {
-  return {
-    minServiceMs: config.get(options.slowDiskMinimumMs),
-    minDisks: config.get(options.slowDiskMinimumDisks),
-    maxExcluded: config.get(options.slowDisksToExclude) ?? Number.POSITIVE_INFINITY,
-  };
-}
-
-export function transferSettings(config: Config): TransferSettings {
-  return {
-    readTimeoutMs: socketTimeoutMs(config),
-    writeTimeoutMs: config.get(options.socketWriteTimeoutMs),
-    keepaliveMs: config.get(options.socketKeepaliveMs),
-    maxConnections: config.get(options.maximumTransfers),
-    maxMoves: config.get(options.concurrentMoves),
-    slowIoMs: config.get(options.slowIoThresholdMs),
-    syncOnClose: config.get(options.syncOnClose),
-    readaheadBytes: config.get(options.readaheadBytes),
-    dropsBehindReads: config.get(options.dropBehindReads),
-    dropsBehindWrites: config.get(options.dropBehindWrites),
-    pinning: config.get(options.blockPinning),
-    useHostname: config.get(options.useHostname),
   };
 }
 
@@ -98,7 +65,7 @@ export function stripedReadSettings(config: Config): ClientSettings {
   return {
     ...clientSettings(config),
     useDatanodeHostname,
-    socketTimeoutMs: socketTimeoutMs(config),
+    socketTimeoutMs: transferSettings(config).readTimeoutMs,
     slowInternalBlockMs: config.get(options.stripedReadTimeoutMs),
   };
 }
@@ -109,34 +76,6 @@ export function reconstructionSettings(config: Config): ReconstructionSettings &
     xmitsWeight: config.get(options.reconstructionXmitsWeight),
     readBytesPerSecond: config.get(options.reconstructionReadBandwidth) || Number.POSITIVE_INFINITY,
     writeBytesPerSecond: config.get(options.reconstructionWriteBandwidth) || Number.POSITIVE_INFINITY,
-  };
-}
-
-export function namenodeActorIntervals(config: Config): NamenodeActorIntervals {
-  return {
-    heartbeatMs: config.get(options.heartbeatIntervalMs),
-    fullReportMs: config.get(options.fullReportIntervalMs),
-    fullReportDelayMs: config.get(options.fullReportDelayMs),
-    incrementalMs: config.get(options.incrementalReportIntervalMs),
-    splitThreshold: config.get(options.reportSplitThreshold),
-  };
-}
-
-export function scanSettings(config: Config): ScanSettings {
-  return {
-    periodMs: config.get(options.scanPeriodMs),
-    bytesPerSecond: config.get(options.scanBytesPerSecond),
-    cursorSaveMs: config.get(options.scanCursorSaveMs),
-    directoryIntervalMs: config.get(options.directoryScanIntervalMs),
-  };
-}
-
-/** With dfs.datanode.peer.stats.enabled=false, peers are never compared. */
-export function slowPeerLimits(config: Config): SlowPeerLimits {
-  return {
-    minPeers: config.get(options.findsSlowPeers) ? config.get(options.slowPeerMinimumPeers) : Number.POSITIVE_INFINITY,
-    minPackets: config.get(options.slowPeerMinimumPackets),
-    minMs: config.get(options.slowPeerMinimumMs),
   };
 }
 
@@ -175,12 +114,4 @@ export function reservedSpaceOf(
     config.suffixed(option, type) ??
     config.get(option);
   return { bytes: valueFor(options.reservedBytes), percent: valueFor(options.reservedPercent) };
-}
-
-export function diskBalancerSettings(config: Config): DiskBalancerSettings {
-  return {
-    enabled: config.get(options.diskBalancer),
-    bytesPerSecond: config.get(options.diskBalancerMegabytes) * 1024 * 1024,
-    threshold: config.get(options.diskBalancerThreshold) / 100,
-  };
 }

@@ -1,3 +1,4 @@
+import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { HistogramSeries } from '@rfs/base/metrics';
@@ -6,15 +7,17 @@ import type { ReplicaCache } from '../cache/index.js';
 import type { DatanodeLoad, UnopenedDirectoryFailure } from './heartbeat.js';
 import type { RepairQueue } from './repair-queue.js';
 
-export interface NamenodeActorIntervals {
-  readonly heartbeatMs: number;
-  readonly fullReportMs: number;
-  /** The first full report is delayed by a random time up to this. */
-  readonly fullReportDelayMs: number;
-  /** Incremental reports are collected for this long. */
-  readonly incrementalMs: number;
-  /** With more replicas than this, the report of each volume is a separate message. */
-  readonly splitThreshold: number;
+export type NamenodeActorIntervals = Readonly<ReturnType<typeof namenodeActorIntervals>>;
+
+/** Reads the settings of heartbeats and block reports. */
+export function namenodeActorIntervals(config: Config) {
+  return {
+    heartbeatMs: config.get(options.heartbeatIntervalMs),
+    fullReportMs: config.get(options.fullReportIntervalMs),
+    fullReportDelayMs: config.get(options.fullReportDelayMs),
+    incrementalMs: config.get(options.incrementalReportIntervalMs),
+    splitThreshold: config.get(options.reportSplitThreshold),
+  };
 }
 
 /** The time to build a report, send it and receive the response, in seconds. */

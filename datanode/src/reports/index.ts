@@ -1,5 +1,5 @@
 export { ActiveNamenodeTracker } from './active-namenode.js';
-export type { NamenodeActorIntervals, ReportLatencies } from './actor-options.js';
+export { namenodeActorIntervals, type ReportLatencies } from './actor-options.js';
 export { AsyncDeleter } from './async-deleter.js';
 export type { IssuingNamenodeLookup, NamenodeConnectionStatus } from './block-pool-service.js';
 export { BlockPoolService } from './block-pool-service.js';

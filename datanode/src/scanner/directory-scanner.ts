@@ -19,6 +19,7 @@ import {
 import { ScanCursor } from './cursor.js';
 import { ScanPacer } from './pacer.js';
 import { type ReplicaReconciler, requireVolumePresent } from './reconcile.js';
+import type { ScanSettings } from './settings.js';
 
 /** The pause before a verification starts again, for example after a disk has stalled. */
 const RETRY_MS = 10_000;
@@ -31,18 +32,12 @@ const NO_STAMP = 0 as GenerationStamp;
 
 const SUBDIR_PATHS = Array.from({ length: SUBDIR_COUNT }, (_, subdir) => subdirPath(subdir));
 
-export interface DirectoryScanSettings {
-  /** The time between the starts of two regular rounds over a volume. A value below 1 switches them off. */
-  readonly directoryIntervalMs: number;
-  readonly cursorSaveMs: number;
-}
-
 export interface DirectoryScannerOptions {
   readonly store: ReplicaStore;
   readonly clock: Clock;
   readonly random: Random;
   readonly log: Logger;
-  readonly settings: DirectoryScanSettings;
+  readonly settings: ScanSettings;
   readonly reconciler: ReplicaReconciler;
   /** Called when the last unverified volume has been verified. */
   readonly onVerified: () => void;

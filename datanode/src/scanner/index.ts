@@ -1,3 +1,4 @@
 export type { ScanCounters } from './counters.js';
 export { ScanPacer } from './pacer.js';
-export { Scanners, type ScanSettings } from './scanners.js';
+export { Scanners } from './scanners.js';
+export { type ScanSettings, scanSettings } from './settings.js';

@@ -1,19 +1,16 @@
 import { maxOf } from '@rfs/base/collections';
+import { datanodeOptions, defaultOf } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { Block, ReplicaStore, Volume } from '../store/index.js';
 import { newScanCounters, type ScanCounters } from './counters.js';
-import { DirectoryScanner, type DirectoryScanSettings } from './directory-scanner.js';
+import { DirectoryScanner } from './directory-scanner.js';
 import { OnDemandVerifier } from './on-demand-verifier.js';
 import { ReplicaReconciler } from './reconcile.js';
 import { ReplicaVerifier } from './replica-verifier.js';
-import { type BlockScanSettings, VolumeScanner } from './volume-scanner.js';
-
-/** HDFS's default scan period of three weeks, used when the configured period is 0. */
-const USUAL_PERIOD_MS = 504 * 3_600_000;
-
-export type ScanSettings = BlockScanSettings & DirectoryScanSettings;
+import type { ScanSettings } from './settings.js';
+import { VolumeScanner } from './volume-scanner.js';
 
 export interface ScannersOptions {
   readonly store: ReplicaStore;
@@ -68,7 +65,10 @@ export class Scanners {
       onVerified: ({ block, volume, digest }) => options.verified(block, volume, digest),
     });
     const on = settings.periodMs >= 0 && settings.bytesPerSecond > 0;
-    const scan = { ...settings, periodMs: settings.periodMs === 0 ? USUAL_PERIOD_MS : settings.periodMs };
+    const scan = {
+      ...settings,
+      periodMs: settings.periodMs === 0 ? defaultOf(datanodeOptions.scanPeriodMs) : settings.periodMs,
+    };
     this.scannerOf = (volume) =>
       on ? new VolumeScanner({ store, volume, clock, log, settings: scan, counters, check }) : null;
     for (const volume of store.volumes) this.prepare(volume);

@@ -6,26 +6,19 @@ import type { ScanCounters } from './counters.js';
 import { ScanCursor } from './cursor.js';
 import { ScanPacer } from './pacer.js';
 import { OPEN_COST_BYTES, type ReplicaVerifier } from './replica-verifier.js';
+import type { ScanSettings } from './settings.js';
 import { SuspectBlocks } from './suspect-blocks.js';
 import { VolumeBlockIterator } from './volume-block-iterator.js';
 
 /** The pause after an error that is not about a single replica. */
 const ERROR_REST_MS = 60_000;
 
-export interface BlockScanSettings {
-  /** Each replica is read once in this time. */
-  readonly periodMs: number;
-  /** The bandwidth that the scan of one volume may use. */
-  readonly bytesPerSecond: number;
-  readonly cursorSaveMs: number;
-}
-
 export interface VolumeScannerOptions {
   readonly store: ReplicaStore;
   readonly volume: Volume;
   readonly clock: Clock;
   readonly log: Logger;
-  readonly settings: BlockScanSettings;
+  readonly settings: ScanSettings;
   readonly counters: ScanCounters;
   readonly check: ReplicaVerifier;
 }

@@ -77,7 +77,7 @@ export {
 } from './unfinalized-replica.js';
 export { reconfigureVolumes, type VolumeChanges } from './volumes/change-volumes.js';
 export { completeVolumeMove, copyChecksums, moveToVolume, type ReplicaVolumeMove } from './volumes/move-to-volume.js';
-export { type SlowDisk, SlowDiskDetector, type SlowDiskSettings } from './volumes/slow-disks.js';
+export { type SlowDisk, SlowDiskDetector, slowDiskSettings } from './volumes/slow-disks.js';
 export { type NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 export type { StorageType, Volume, VolumeLocation } from './volumes/volume.js';
 export { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from './volumes/volume-choice.js';

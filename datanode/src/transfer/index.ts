@@ -19,7 +19,7 @@ export type {
   OpenForWriteResult,
 } from './main-thread-calls.js';
 export { blockFromProto, blockToProto, checkBlockIdAndStamps, storageTypeToProto } from './proto-conversions.js';
-export { PeerLatencies, type SlowPeerLimits } from './receiving/peer-latencies.js';
+export { PeerLatencies, slowPeerLimits } from './receiving/peer-latencies.js';
 export { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
 export { SilentSuccessorMonitor } from './receiving/silent-successors.js';
 export { ReplicaPull, type ReplicaPullProgress } from './replica-pull/pull.js';
@@ -27,7 +27,7 @@ export { requiredAccessForRead } from './requested-access.js';
 export { InProcessReads } from './sending/in-process-reads.js';
 export { copyReplicaToDatanodes, type ReplicaCopyCommand } from './sending/replica-copier.js';
 export { TransferServer } from './server.js';
-export type { DataTransferDeps, TransferSettings } from './service.js';
+export { type DataTransferDeps, type TransferSettings, transferSettings } from './service.js';
 export { listenOnDomainSocket, openDomainSocketPeer } from './short-circuit/domain-socket.js';
 export { DomainSocketServer } from './short-circuit/domain-socket-server.js';
 export { type ShmSegment, ShortCircuitRegistry } from './short-circuit/registry.js';

@@ -1,4 +1,5 @@
 import type { LruCache } from '@rfs/base/collections';
+import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { BandwidthThrottler, Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import type { ThreadChannel } from '@rfs/base/threads';
@@ -13,26 +14,25 @@ import type { MainThreadCalls } from './main-thread-calls.js';
 import type { ActiveReplicaWrites } from './receiving/replica-in-pipeline.js';
 import type { SilentSuccessorMonitor } from './receiving/silent-successors.js';
 
-export interface TransferSettings {
-  /** A transfer times out when nothing arrives for this long. */
-  readonly readTimeoutMs: number;
-  /** A receiver that reads nothing for this long has failed. */
-  readonly writeTimeoutMs: number;
-  /** How long a connection may be idle between two requests. */
-  readonly keepaliveMs: number;
-  /** dfs.datanode.slow.io.warning.threshold.ms. See `TransferTimer`. */
-  readonly slowIoMs: number;
-  readonly maxConnections: number;
-  readonly maxMoves: number;
-  readonly syncOnClose: boolean;
-  /** The largest window that is read ahead of a stream, and whether data is evicted after its use. Clients may override them. */
-  readonly readaheadBytes: number;
-  readonly dropsBehindReads: boolean;
-  readonly dropsBehindWrites: boolean;
-  /** True if replicas on a client's favored datanodes are pinned (dfs.datanode.block-pinning.enabled). */
-  readonly pinning: boolean;
-  /** True to connect to other datanodes by host name. */
-  readonly useHostname: boolean;
+export type TransferSettings = Readonly<ReturnType<typeof transferSettings>>;
+
+/** Reads the settings of data transfers. */
+export function transferSettings(config: Config) {
+  return {
+    /** A site file that is shared with clients may have a short timeout for them, which must not shorten the datanode's. */
+    readTimeoutMs: Math.max(config.get(options.socketTimeoutMs), config.get(options.minSocketTimeoutMs)),
+    writeTimeoutMs: config.get(options.socketWriteTimeoutMs),
+    keepaliveMs: config.get(options.socketKeepaliveMs),
+    maxConnections: config.get(options.maximumTransfers),
+    maxMoves: config.get(options.concurrentMoves),
+    slowIoMs: config.get(options.slowIoThresholdMs),
+    syncOnClose: config.get(options.syncOnClose),
+    readaheadBytes: config.get(options.readaheadBytes),
+    dropsBehindReads: config.get(options.dropBehindReads),
+    dropsBehindWrites: config.get(options.dropBehindWrites),
+    pinning: config.get(options.blockPinning),
+    useHostname: config.get(options.useHostname),
+  };
 }
 
 /** Everything that the operations of the data transfer protocol need. Each worker has its own. */

@@ -1,16 +1,7 @@
 import type { Move } from '@rfs/namenode/generated/mounts';
 import type { FederationState } from '@rfs/namenode/namespace';
 import type { RfsAdviceProto, RfsNameserviceLoadProto } from '@rfs/protocol/messages';
-
-/** The settings `rfs.federation.controller.*`. */
-export interface ControllerSettings {
-  readonly acts: 'never' | 'members' | 'always';
-  readonly maxCalls: number;
-  readonly maxEntries: number;
-  /** How long a load must last before it counts. All other times of the controller are multiples of it. */
-  readonly stabilizationWindowMs: number;
-  readonly deadMemberMs: number;
-}
+import type { ControllerSettings } from './settings.js';
 
 export type PastSubtreeMove = Pick<Move, 'kind' | 'path' | 'user' | 'state' | 'endedMs'>;
 

@@ -6,8 +6,8 @@ import { MoveState } from '@rfs/namenode/generated/mounts';
 import { TestFederation } from '@rfs/namenode/node/federation/federation.fixture';
 import type { TestNamenodeGroup } from '@rfs/namenode/node/group.fixture';
 import type { RfsControllerStatusProto } from '@rfs/protocol/messages';
-import type { ControllerSettings } from './cluster-state.js';
 import { Controller } from './controller.js';
+import type { ControllerSettings } from './settings.js';
 
 const HOST: ControllerRpcDeps['host'] = {
   busyMs: () => 0,

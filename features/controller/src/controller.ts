@@ -20,7 +20,8 @@ import {
   type RfsNameserviceLoadProto,
 } from '@rfs/protocol/messages';
 import { FederationAdvisor } from './advisor.js';
-import type { ControllerSettings, PastSubtreeMove } from './cluster-state.js';
+import type { PastSubtreeMove } from './cluster-state.js';
+import type { ControllerSettings } from './settings.js';
 import { SpareNamenodePool } from './spares.js';
 
 /** The half-life of all rates, as a share of the stabilization window. So a short peak has decayed before it counts. */

@@ -1,8 +1,8 @@
-import { defineOption, types } from '@rfs/base/config';
+import { defineOption, type OptionValues, types } from '@rfs/base/config';
 
 /** Settings of the federation's controller. Only those of the root group count. */
 export const controllerOptions = {
-  controllerActs: defineOption({
+  acts: defineOption({
     key: 'rfs.federation.controller.acts',
     type: types.enumSetting('never', 'members', 'always'),
     default: 'never',
@@ -10,7 +10,7 @@ export const controllerOptions = {
       'When the controller applies its own advice. With members, it assigns and reclaims spares, but moves no ' +
       'directories. The value always is experimental.',
   }),
-  controllerMaxCalls: defineOption({
+  maxCalls: defineOption({
     key: 'rfs.federation.controller.max-calls',
     type: types.integerSetting(1),
     default: '30000',
@@ -18,7 +18,7 @@ export const controllerOptions = {
       'Request rate, in calls per second, above which a subtree should move to another nameservice. Set it to the ' +
       "rate that the namenodes' machines can sustain.",
   }),
-  controllerMaxEntries: defineOption({
+  maxEntries: defineOption({
     key: 'rfs.federation.controller.max-entries',
     type: types.integerSetting(1),
     default: '100000000',
@@ -42,3 +42,5 @@ export const controllerOptions = {
       'of a machine takes.',
   }),
 };
+
+export type ControllerSettings = OptionValues<typeof controllerOptions>;

@@ -17,8 +17,9 @@ import {
 } from '@rfs/namenode/namespace';
 import { RfsAdviceKindProto, type RfsAdviceProto, type RfsNameserviceLoadProto } from '@rfs/protocol/messages';
 import { FederationAdvisor } from './advisor.js';
-import type { ClusterState, ControllerSettings, PastSubtreeMove } from './cluster-state.js';
+import type { ClusterState, PastSubtreeMove } from './cluster-state.js';
 import { adviceToMoveRequest } from './controller.js';
+import type { ControllerSettings } from './settings.js';
 
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;

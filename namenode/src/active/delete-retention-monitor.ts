@@ -1,3 +1,4 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { catchStoreCorruption } from '@rfs/base/store';
@@ -15,14 +16,15 @@ import {
 import type { ClientScanScheduler, Proposer } from '../runtime/index.js';
 import { EarlyPurgeSelector } from './early-purge-selector.js';
 
-/** The limits at which retained entries are purged before they expire. */
-export interface DeleteRetentionLimits {
-  /** rfs.delete.retention.min-free */
-  readonly minFreeRatio: number;
-  /** rfs.delete.retention.max-files */
-  readonly maxInodes: number;
-  /** rfs.delete.retention.max-metadata-bytes */
-  readonly maxMetadataBytes: number;
+export type DeleteRetentionLimits = Readonly<ReturnType<typeof deleteRetentionLimits>>;
+
+/** Reads the limits at which retained entries are purged before they expire. */
+export function deleteRetentionLimits(config: Config) {
+  return {
+    minFreeRatio: config.get(options.retentionMinFreeRatio),
+    maxInodes: config.get(options.retentionMaxInodes),
+    maxMetadataBytes: config.get(options.retentionMaxMetadataBytes),
+  };
 }
 
 export interface DeleteRetentionMonitorDeps {

@@ -1,68 +1,72 @@
-import type { StoragePolicy } from '../namespace/index.js';
-import type { TokenConfig } from './tokens/signer.js';
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { HOT_STORAGE_POLICY, type StoragePolicy, storagePolicyByName } from '../namespace/index.js';
+import { tokenConfig } from './tokens/signer.js';
 
-/** The configuration that calls need in addition to the state: defaults for clients, and limits of this node. */
-export interface ClientCallConfig {
-  readonly blockSizeBytes: number;
-  readonly bytesPerChecksum: number;
-  readonly checksumType: 'CRC32C' | 'CRC32' | 'NULL';
-  readonly writePacketBytes: number;
-  readonly replication: number;
-  readonly fileBufferBytes: number;
-  readonly trashIntervalMinutes: number;
-  readonly listingLimit: number;
-  /** The maximum number of paths in one batched listing. */
-  readonly batchedListingLimit: number;
-  readonly corruptFilesLimit: number;
-  readonly aclsEnabled: boolean;
-  readonly posixAclInheritance: boolean;
-  readonly symlinksEnabled: boolean;
-  readonly xattrsEnabled: boolean;
-  /** The maximum number of extended attributes of one inode. */
-  readonly maxXAttrs: number;
-  /** The maximum number of bytes of an attribute's name and value together. */
-  readonly maxXAttrBytes: number;
-  /** Whether storage policies can be set, and by whom. */
-  readonly storagePolicies: 'off' | 'superusers' | 'on';
-  /** False if dfs.storage.policy.satisfier.mode is none. */
-  readonly satisfiesStoragePolicies: boolean;
+/** Decoding more events in one call would hold up other calls. */
+const MAX_EVENTS_PER_CALL = 10_000;
+
+export interface ClientCallConfig extends Readonly<ReturnType<typeof clientCallConfig>> {
   /** True in a build without the feature that acts on tiering attributes. */
   readonly lacksTiering?: boolean;
-  /** The policy of files without a storage policy. */
-  readonly defaultStoragePolicy: StoragePolicy;
-  /** Whether superusers may add erasure coding policies. */
-  readonly userEcPolicies: boolean;
-  /** Whether quotas by storage type can be set. */
-  readonly typeQuotas: boolean;
-  /** The number of events after which a response to Hadoop's inotify client ends. */
-  readonly eventsPerCall: number;
-  readonly tokens: TokenConfig;
-  readonly caching: CachingConfig;
-  readonly encryption: {
-    /** The number of entries in one response of listEncryptionZones, and of listReencryptionStatus. */
-    readonly zonesPerPage: number;
-    readonly statusesPerPage: number;
-  };
-  /** The limits for the number of snapshots, and for the responses about them. */
-  readonly snapshots: {
-    readonly perDirectory: number;
-    readonly inAll: number;
-    readonly maxKeptXAttrBytes: number;
-    readonly captureOpenFiles: boolean;
-    /** The number of entries in one page of a snapshot diff. */
-    readonly diffPageEntries: number;
-    /** Whether each snapshottable directory has its own trash. */
-    readonly ownTrash: boolean;
+}
+
+export type CachingConfig = ClientCallConfig['caching'];
+
+/** Reads the configuration that calls need in addition to the state: defaults for clients, and limits of this node. */
+export function clientCallConfig(config: Config) {
+  return {
+    blockSizeBytes: config.get(options.blockSizeBytes),
+    bytesPerChecksum: config.get(options.bytesPerChecksum),
+    checksumType: config.get(options.checksumType),
+    writePacketBytes: config.get(options.writePacketBytes),
+    replication: config.get(options.replication),
+    fileBufferBytes: config.get(options.fileBufferBytes),
+    trashIntervalMinutes: config.get(options.trashIntervalMinutes),
+    listingLimit: config.get(options.listingLimit),
+    batchedListingLimit: config.get(options.batchedListingLimit),
+    corruptFilesLimit: config.get(options.corruptFilesLimit),
+    aclsEnabled: config.get(options.aclsEnabled),
+    posixAclInheritance: config.get(options.posixAclInheritance),
+    symlinksEnabled: config.get(options.symlinksEnabled),
+    xattrsEnabled: config.get(options.xattrsEnabled),
+    maxXAttrs: config.get(options.maxXAttrs),
+    maxXAttrBytes: config.get(options.maxXAttrBytes),
+    storagePolicies: storagePolicyRule(config),
+    satisfiesStoragePolicies: config.get(options.satisfierMode) !== 'none',
+    defaultStoragePolicy: defaultStoragePolicy(config),
+    userEcPolicies: config.get(options.userEcPolicies),
+    typeQuotas: config.get(options.typeQuotas),
+    eventsPerCall: Math.min(config.get(options.eventsPerCall), MAX_EVENTS_PER_CALL),
+    tokens: tokenConfig(config),
+    snapshots: {
+      perDirectory: config.get(options.directorySnapshots),
+      inAll: config.get(options.allSnapshots),
+      maxKeptXAttrBytes: config.get(options.maxKeptXAttrBytes),
+      captureOpenFiles: config.get(options.captureOpenFiles),
+      diffPageEntries: config.get(options.differencePage),
+      ownTrash: config.get(options.snapshotTrash),
+    },
+    caching: {
+      enabled: config.get(options.cachingEnabled),
+      rescanMs: config.get(options.cacheRescanMs),
+      entriesPerPool: config.get(options.cacheEntriesPerPool),
+      poolsPerPage: config.get(options.cachePoolsPerPage),
+      directivesPerPage: config.get(options.cacheDirectivesPerPage),
+    },
+    encryption: {
+      zonesPerPage: config.get(options.zonesPerPage),
+      statusesPerPage: config.get(options.reencryptionsPerPage),
+    },
   };
 }
 
-export interface CachingConfig {
-  /** Whether datanodes get cache commands. */
-  readonly enabled: boolean;
-  /** The longest time between two rescans of the directives. */
-  readonly rescanMs: number;
-  /** The maximum number of entries that a rescan lists for one pool. */
-  readonly entriesPerPool: number;
-  readonly poolsPerPage: number;
-  readonly directivesPerPage: number;
+/** The policy of files without a storage policy (BlockStoragePolicySuite.getDefaultPolicyID). */
+export function defaultStoragePolicy(config: Config): StoragePolicy {
+  return storagePolicyByName(config.get(options.defaultStoragePolicy)) ?? HOT_STORAGE_POLICY;
+}
+
+/** Whether storage policies can be set, and by whom. */
+function storagePolicyRule(config: Config): 'off' | 'superusers' | 'on' {
+  if (!config.get(options.storagePolicies)) return 'off';
+  return config.get(options.storagePoliciesBySuperusers) ? 'superusers' : 'on';
 }

@@ -18,7 +18,7 @@ export {
 } from './call-declaration.js';
 export { CallerResolver } from './caller-resolver.js';
 export { clientCalls } from './calls.js';
-export type { ClientCallConfig } from './config.js';
+export { type ClientCallConfig, clientCallConfig, defaultStoragePolicy } from './config.js';
 export {
   bindCallHandlers,
   type CallRecorders,
@@ -28,7 +28,7 @@ export {
   type DispatchedCallContext,
   gatedCallOf,
 } from './dispatcher.js';
-export { EdekCache, type EdekCacheSettings } from './encryption/edek-cache.js';
+export { EdekCache, edekCacheSettings } from './encryption/edek-cache.js';
 export type { KeyProvider } from './encryption/key-provider.js';
 export { ChangeFeedReader } from './events/event-reader.js';
 export { ChangeFeedPageCache } from './events/page-cache.js';

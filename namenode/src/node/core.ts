@@ -7,6 +7,7 @@ import { SlowOperationLog } from '@rfs/base/slow-operations';
 import { RowMiss, type Store } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { BlockManager, blockManagerConfig, type StoragePolicyLookup } from '../blocks/index.js';
+import { defaultStoragePolicy } from '../clients/index.js';
 import { type ClusterIdentity, createClusterIdentity } from '../consensus/replicator/index.js';
 import { namespaceStateIdentity } from '../datanodes/index.js';
 import { NamenodeMetrics } from '../endpoints/index.js';
@@ -21,7 +22,6 @@ import {
 } from '../namespace/index.js';
 import type { ReplicatedLog } from '../runtime/index.js';
 import type { StoreLocation } from '../store/index.js';
-import { defaultStoragePolicy } from './config.js';
 import type { NamenodeEnv } from './env.js';
 import { fetchClusterIdentity } from './federation/root-group.js';
 import { openRaftMember, type RaftMember } from './member/group.js';

@@ -107,7 +107,7 @@ export const TEST_SERVICE_CONFIG = {
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,
   routing: { observerWaitMs: 100, heldCallMs: 5000, slowFollowerMs: 200, maxWaiting: 100 },
-  federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
+  federation: { rootAddresses: undefined, rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
 };
 
 /** The place of a group in a federation. */

@@ -2,7 +2,6 @@ export type { RestoreLossReportLine } from '../admin/index.js';
 export type { BackupSummary } from '../federation/index.js';
 export { findApacheNameDirectories } from './apache-directories.js';
 export type { ServiceConfig } from './config.js';
-export { defaultStoragePolicy, trashSettings } from './config.js';
 export { openDataProcess } from './data-process/launcher.js';
 export type { NamenodeEnv, OfflineCommandEnv } from './env.js';
 export type { FeatureOpenContext, FeatureStartContext, NamenodeFeature, StartedFeature } from './feature.js';

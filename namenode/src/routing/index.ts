@@ -12,6 +12,7 @@ export {
   type LeaderForwarder,
   type RoutingCounts,
   type RoutingLimits,
+  routingLimits,
 } from './router.js';
 export { RpcForwarder, type RpcForwarderDeps } from './rpc-forwarder.js';
 export { timeCalls } from './timed-call.js';

@@ -1,3 +1,4 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { Step } from '@rfs/base/slow-operations';
@@ -30,22 +31,21 @@ export interface LeaderForwarder {
   close(): void;
 }
 
-/** The limits for the time and the number of waiting calls. */
-export interface RoutingLimits {
-  /** How long a read waits for this member to catch up before it is forwarded to the leader. */
-  readonly observerWaitMs: number;
-  /** How long a call waits for a leader (rfs.namenode.held-call.timeout). */
-  readonly heldCallMs: number;
-  /**
-   * The lag behind the leader at which a follower redirects its clients; 0 for never
-   * (rfs.namenode.slow-follower.threshold).
-   */
-  readonly slowFollowerMs: number;
-  /**
-   * The maximum number of calls that may wait for a leader or for its response. Additional calls are refused. One user
-   * may have at most half of this number in flight to the leader.
-   */
-  readonly maxWaiting: number;
+export type RoutingLimits = Readonly<ReturnType<typeof routingLimits>>;
+
+/** Reads the limits of the router, and adds the constants that tests vary. */
+export function routingLimits(config: Config) {
+  return {
+    /** How long a read waits for this member to catch up before it is forwarded to the leader. */
+    observerWaitMs: 100,
+    heldCallMs: config.get(options.heldCallMs),
+    slowFollowerMs: config.get(options.slowFollowerMs),
+    /**
+     * The maximum number of calls that may wait for a leader or for its response; their requests use at most a few
+     * hundred MB. Additional calls are refused. One user may have at most half of this number in flight to the leader.
+     */
+    maxWaiting: 50_000,
+  };
 }
 
 /** The routing statistics since startup. */

@@ -3,10 +3,14 @@ import { type Address, type Config, datanodeOptions as options } from '@rfs/base
 import { firstCertificateExpiryMs } from '@rfs/base/tls';
 import { type LivenessProbe, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 
-import { NamenodeActor, SchedulingDelayMonitor, type UnopenedDirectoryFailure } from '../../reports/index.js';
+import {
+  NamenodeActor,
+  namenodeActorIntervals,
+  SchedulingDelayMonitor,
+  type UnopenedDirectoryFailure,
+} from '../../reports/index.js';
 import type { DatanodeBaseServices } from '../base-services.js';
 import type { DataLayer } from '../data-layer.js';
-import { namenodeActorIntervals } from '../settings.js';
 import { namenodeAddresses, outboundSourceAddress } from './addresses.js';
 import { discoverUnlistedNamenodes, hostResolverOf } from './namenode-discovery.js';
 

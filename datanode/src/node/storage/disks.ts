@@ -1,17 +1,10 @@
 import { datanodeOptions as options } from '@rfs/base/config';
 import type { Logger } from '@rfs/base/log';
 import type { UnopenedDirectoryFailure } from '../../reports/index.js';
-import { DiskSet, SlowDiskDetector, StorageDirectories } from '../../store/index.js';
+import { DiskSet, SlowDiskDetector, StorageDirectories, slowDiskSettings } from '../../store/index.js';
 import type { DatanodeBaseServices } from '../base-services.js';
 import { diskLatencyObserver } from '../metrics/latencies.js';
-import {
-  diskSettings,
-  reservedSpaceOf,
-  slowDiskSettings,
-  toleratedVolumeFailures,
-  volumeLocations,
-  workerCount,
-} from '../settings.js';
+import { diskSettings, reservedSpaceOf, toleratedVolumeFailures, volumeLocations, workerCount } from '../settings.js';
 
 /** The data directories of a datanode, and the schedulers of their disks. */
 export interface Disks {

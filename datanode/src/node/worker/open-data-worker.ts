@@ -1,10 +1,11 @@
 import type { TransferNetwork } from '@rfs/protocol/transfer';
 import { DiskSet, replicaFileCacheCapacity } from '../../store/index.js';
+import { transferSettings } from '../../transfer/index.js';
 import { DataWorker } from '../../workers/index.js';
 import type { DatanodeEnv } from '../env.js';
 import { createWorkerHistograms, diskLatencyObserver } from '../metrics/latencies.js';
 import type { ThreadPlatform } from '../platform.js';
-import { accessSettings, bandwidthSettings, diskSettings, stripedReadSettings, transferSettings } from '../settings.js';
+import { accessSettings, bandwidthSettings, diskSettings, stripedReadSettings } from '../settings.js';
 import { diskStallLogger } from '../storage/disks.js';
 import type { DatanodeWorkerContext } from './worker-data.js';
 

@@ -1,3 +1,4 @@
+import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { DiskSet } from '../disk/disk-set.js';
 import { CLIENT_DATA_IO_CLASSES, type IoClass } from '../disk/scheduler/policy.js';
 import type { Volume } from './volume.js';
@@ -6,13 +7,16 @@ import type { VolumeChoosingPolicy } from './volume-choice.js';
 /** A slow disk needs more than this multiple of the median time of the others (OutlierDetector.MEDIAN_MULTIPLIER). */
 const MEDIAN_MULTIPLIER = 3;
 
-export interface SlowDiskSettings {
-  /** A disk whose service time is below this (ms per seek or MiB) is never slow. */
-  readonly minServiceMs: number;
-  /** Disks are compared only when at least this many have recent requests of the same class. */
-  readonly minDisks: number;
-  /** The number of slow disks that get no new replicas. */
-  readonly maxExcluded: number;
+export type SlowDiskSettings = Readonly<ReturnType<typeof slowDiskSettings>>;
+
+/** Reads the settings of the detection of slow disks. */
+export function slowDiskSettings(config: Config) {
+  return {
+    /** A disk whose service time is below this (ms per seek or MiB) is never slow. */
+    minServiceMs: config.get(options.slowDiskMinimumMs),
+    minDisks: config.get(options.slowDiskMinimumDisks),
+    maxExcluded: config.get(options.slowDisksToExclude) ?? Number.POSITIVE_INFINITY,
+  };
 }
 
 /** What the schedulers know about the disk of a data directory. */

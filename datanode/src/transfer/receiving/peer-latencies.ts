@@ -1,13 +1,15 @@
+import { type Config, datanodeOptions as options } from '@rfs/base/config';
 import type { DatanodeIDProto, SlowPeerReportProto } from '@rfs/protocol/messages';
 
-/** The thresholds for slow peer detection. */
-export interface SlowPeerLimits {
-  /** Peers are compared only when at least this many are known. */
-  readonly minPeers: number;
-  /** A peer is known when it was sent this many packets. */
-  readonly minPackets: number;
-  /** A peer whose average latency per packet is below this is never slow. */
-  readonly minMs: number;
+export type SlowPeerLimits = Readonly<ReturnType<typeof slowPeerLimits>>;
+
+/** With dfs.datanode.peer.stats.enabled=false, peers are never compared. */
+export function slowPeerLimits(config: Config) {
+  return {
+    minPeers: config.get(options.findsSlowPeers) ? config.get(options.slowPeerMinimumPeers) : Number.POSITIVE_INFINITY,
+    minPackets: config.get(options.slowPeerMinimumPackets),
+    minMs: config.get(options.slowPeerMinimumMs),
+  };
 }
 
 /** How long a datanode waited for the next datanode to accept its packets. */

@@ -1,8 +1,8 @@
 import { fractionOfUsableMemory } from '@rfs/base/system';
+import { defaultStoragePolicy } from '@rfs/namenode/clients';
 import type { ApiExtension } from '@rfs/namenode/endpoints';
 import { API_PATH_PREFIX } from '@rfs/namenode/endpoints';
 import type { NamenodeFeature } from '@rfs/namenode/node';
-import { defaultStoragePolicy } from '@rfs/namenode/node';
 import { NamespaceExporter } from '../export/exports.js';
 import type { QuerySettings } from '../query/queries.js';
 import { SqlQueryService } from '../query/queries.js';

@@ -1,8 +1,9 @@
 import { namenodeOptions as options } from '@rfs/base/config';
 import { NamenodeConnector } from '@rfs/client/data-movement';
 import { clientSettings } from '@rfs/client/settings';
+import { trashSettings } from '@rfs/namenode/active';
 import type { FeatureStartContext, NamenodeFeature, StartedFeature } from '@rfs/namenode/node';
-import { openDataProcess, trashSettings } from '@rfs/namenode/node';
+import { openDataProcess } from '@rfs/namenode/node';
 import { tieringOptions } from '../settings.js';
 import { TieringService } from './tiering.js';
 

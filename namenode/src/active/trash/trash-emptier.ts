@@ -1,3 +1,4 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
@@ -9,20 +10,22 @@ import { callInternally, type InternalClient } from '../../clients/index.js';
 import type { Defer } from '../../consensus/replicator/index.js';
 import { elapsedMsByLeaderClock, type StateMachine } from '../../namespace/index.js';
 
-export interface TrashSettings {
-  /** How long deleted files are kept; 0 means that there is no trash (fs.trash.interval). */
-  readonly retentionMs: number;
-  /**
-   * The time between two checks. Each one renames `Current` to a trash checkpoint. 0 means `retentionMs`
-   * (fs.trash.checkpoint.interval).
-   */
-  readonly checkpointMs: number;
-  /** Whether other entries of the trash directory are deleted too (fs.trash.clean.trashroot.enable). */
-  readonly cleansRoots: boolean;
-  /** The directory that contains the home directories, without a slash at its end. */
-  readonly homes: string;
-  /** Whether each snapshottable directory has its own trash (dfs.namenode.snapshot.trashroot.enabled). */
-  readonly besideSnapshots: boolean;
+const MS_PER_MINUTE = 60_000;
+
+export type TrashSettings = Readonly<ReturnType<typeof trashSettings>>;
+
+/** Reads the settings of the trash. */
+export function trashSettings(config: Config) {
+  return {
+    /** 0 means that there is no trash. */
+    retentionMs: Math.trunc(config.get(options.trashIntervalMinutes) * MS_PER_MINUTE),
+    /** The time between two checks. Each one renames `Current` to a trash checkpoint. 0 means `retentionMs`. */
+    checkpointMs: Math.trunc(config.get(options.trashCheckpointMinutes) * MS_PER_MINUTE),
+    cleansRoots: config.get(options.trashCleansRoots),
+    /** The directory that contains the home directories, without a slash at its end. */
+    homes: config.get(options.homePrefix).replace(/\/+$/, ''),
+    besideSnapshots: config.get(options.snapshotTrash),
+  };
 }
 
 export interface TrashEmptierDeps extends InternalClient {

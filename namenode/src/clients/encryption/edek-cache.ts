@@ -1,16 +1,19 @@
+import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { Edek } from '../../namespace/index.js';
 import type { KeyProvider } from './key-provider.js';
 
-export interface EdekCacheSettings {
-  /** The number of EDEKs of a key that are fetched at once. */
-  readonly size: number;
-  /** More are fetched when this share of `size` is left. */
-  readonly lowWatermark: number;
-  /** EDEKs are not used for longer than this, so that a new version of a key is noticed. */
-  readonly expiryMs: number;
+export type EdekCacheSettings = Readonly<ReturnType<typeof edekCacheSettings>>;
+
+/** Reads the settings of the cache of EDEKs. */
+export function edekCacheSettings(config: Config) {
+  return {
+    size: config.get(options.edekCacheSize),
+    lowWatermark: config.get(options.edekCacheLowWatermark),
+    expiryMs: config.get(options.edekCacheExpiryMs),
+  };
 }
 
 type EdekCallback = (edek: Edek | Failure) => void;

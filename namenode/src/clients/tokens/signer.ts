@@ -1,3 +1,4 @@
+import { type Config, isSecure, namenodeOptions as options } from '@rfs/base/config';
 import type { Failure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
@@ -11,14 +12,17 @@ import {
 } from '@rfs/protocol/tokens';
 import { apacheTokenOf, findTokenMasterKey, MAX_TOKEN_NAME_LENGTH, tokenRow } from '../../namespace/index.js';
 
-/** The settings of delegation tokens. */
-export interface TokenConfig {
-  /** An insecure cluster gives out no tokens, unless dfs.namenode.delegation.token.always-use is set. */
-  readonly enabled: boolean;
-  readonly keyIntervalMs: number;
-  readonly renewIntervalMs: number;
-  readonly maxLifetimeMs: number;
-  readonly maxPerUser: number;
+export type TokenConfig = Readonly<ReturnType<typeof tokenConfig>>;
+
+/** Reads the settings of delegation tokens. */
+export function tokenConfig(config: Config) {
+  return {
+    enabled: isSecure(config) || config.get(options.tokensAlways),
+    keyIntervalMs: config.get(options.tokenKeyIntervalMs),
+    renewIntervalMs: config.get(options.tokenRenewIntervalMs),
+    maxLifetimeMs: config.get(options.tokenMaxLifetimeMs),
+    maxPerUser: config.get(options.maxTokensPerUser),
+  };
 }
 
 /** As base64, an identifier must fit into a response of DIGEST-MD5, which has at most 4096 bytes (RFC 2831, 2.1.2). */

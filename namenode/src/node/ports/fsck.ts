@@ -6,7 +6,8 @@ import type { LostFoundPlan, LostFoundRequest } from '@rfs/client/repair';
 import type { TokenProto } from '@rfs/protocol/messages';
 import { DELEGATION_TOKEN_KIND } from '@rfs/protocol/tokens';
 import { Fsck } from '../../admin/index.js';
-import { defaultStoragePolicy, serviceConfig } from '../config.js';
+import { defaultStoragePolicy } from '../../clients/index.js';
+import { serviceConfig } from '../config.js';
 import { openDataProcess } from '../data-process/launcher.js';
 import type { Namenode } from './namenode.js';
 

@@ -17,7 +17,7 @@ import {
   superuserRule,
   tryReloadConfig,
 } from '@rfs/protocol/users';
-import { TrashEmptier, TrashProvisioner } from '../../active/index.js';
+import { TrashEmptier, TrashProvisioner, trashSettings } from '../../active/index.js';
 import { MetaSaveDirectory } from '../../admin/index.js';
 import { AccessPolicyGate, type AuditLog, CallerResolver } from '../../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../../datanodes/index.js';
@@ -25,7 +25,7 @@ import { createLocalSettingsRefresh } from '../../endpoints/index.js';
 import type { NamenodeProcessControl } from '../../federation/index.js';
 import { FederationRpcLinks, type RefreshAuthSettings } from '../../federation/index.js';
 import { RpcForwarder } from '../../routing/index.js';
-import { blockTokenSettings, namespaceLimitsFromConfig, serviceConfig, trashSettings } from '../config.js';
+import { blockTokenSettings, namespaceLimitsFromConfig, serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import { flushStoreForReaders } from '../core.js';
 import type { NamenodeEnv } from '../env.js';

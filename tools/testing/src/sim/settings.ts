@@ -88,7 +88,7 @@ export const SIM_SERVICE_CONFIG: ServiceConfig = {
     shownUsers: 10,
   },
   openFilesPerUser: 1e6,
-  federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
+  federation: { rootName: 'ns1', rootAddresses: undefined, maxRenamedEntries: 1000, pageEntries: 4 },
 };
 
 /** The times are far longer than the errors of the machines' clocks. */
