@@ -107,7 +107,7 @@ export const TEST_SERVICE_CONFIG = {
   edekCache: { size: 4, lowWatermark: 0.3, expiryMs: 60_000 },
   reencryptionEntries: 3,
   routing: { observerWaitMs: 100, heldCallMs: 5000, slowFollowerMs: 200, maxWaiting: 100 },
-  federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
+  federation: { rootAddresses: undefined, rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
 };
 
 /** The place of a group in a federation. */
@@ -262,7 +262,10 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
     this.known = NEWEST_LOG_VERSION;
     this.cluster = cluster;
     this.self = self;
-    this.blocks = new BlockManager({ ...DEFAULT_BLOCK_MANAGER_CONFIG, safeModeMinDatanodes: 1 }, seededRandom(self));
+    this.blocks = new BlockManager(
+      { ...DEFAULT_BLOCK_MANAGER_CONFIG, safeModeMinDatanodes: 1, safeModeExtensionMs: 0, parityScanBytesPerSecond: 0 },
+      seededRandom(self),
+    );
     this.blocks.endRebuild(0 as GenerationStamp);
     if (!starts) this.blocks.setManualSafeMode(false);
     const store = new VerifiedStore(new MemoryStore());

@@ -17,10 +17,20 @@ export interface Option<T> {
   readonly scoped: boolean;
   /** True when a running daemon takes a new value (dfsadmin -reconfig). Its users must get it from Config.live. */
   readonly reconfigurable: boolean;
+  /**
+   * True for a key that only tests, benchmarks and rfs itself set. It is honoured like any other key, but the reference
+   * omits it, and so the stability policy does not cover it.
+   */
+  readonly internal: boolean;
 }
 
 /** Options by the names that the code uses for them. */
 export type OptionTable = Readonly<Record<string, Option<unknown>>>;
+
+/** The values of a table's options, by the same names. */
+export type OptionValues<Table extends OptionTable> = {
+  readonly [Name in keyof Table]: Table[Name] extends Option<infer T> ? T : never;
+};
 
 interface Declaration<T> {
   readonly key: string;
@@ -30,6 +40,7 @@ interface Declaration<T> {
   readonly variable?: string;
   readonly scoped?: boolean;
   readonly reconfigurable?: boolean;
+  readonly internal?: boolean;
 }
 
 /** Declares an option that always has a value. */
@@ -40,6 +51,11 @@ export function defineOption<T extends {}>(declaration: Declaration<T> & { reado
 /** Declares an option that is undefined unless it is set. */
 export function defineOptionalOption<T extends {}>(declaration: Declaration<T>): Option<T | undefined> {
   return declare<T | undefined>(declaration as Declaration<T & {}>, undefined);
+}
+
+/** The default of an option. It must not contain a `${...}` reference, which only a loaded configuration can resolve. */
+export function defaultOf<T>({ type, defaultText }: Option<T>): T {
+  return (defaultText === undefined ? undefined : type.parse(defaultText)) as T;
 }
 
 function declare<T>(declaration: Declaration<T & {}>, defaultText: string | undefined): Option<T> {
@@ -57,5 +73,6 @@ function declare<T>(declaration: Declaration<T & {}>, defaultText: string | unde
     variable: declaration.variable,
     scoped: declaration.scoped ?? false,
     reconfigurable: declaration.reconfigurable ?? false,
+    internal: declaration.internal ?? false,
   };
 }

@@ -88,7 +88,7 @@ export const SIM_SERVICE_CONFIG: ServiceConfig = {
     shownUsers: 10,
   },
   openFilesPerUser: 1e6,
-  federation: { rootName: 'ns1', maxRenamedEntries: 1000, pageEntries: 4 },
+  federation: { rootName: 'ns1', rootAddresses: undefined, maxRenamedEntries: 1000, pageEntries: 4 },
 };
 
 /** The times are far longer than the errors of the machines' clocks. */
@@ -112,6 +112,8 @@ export const SIM_BLOCK_MANAGER_CONFIG: BlockManagerConfig = {
   decommissionIntervalMs: 2000,
   pendingTimeoutMs: 8000,
   maxReportLeases: 2,
+  maxRfsReportLeases: undefined,
+  safeModeExtensionMs: 0,
   bucketRangeBits: 1,
   reportLeaseMs: 5000,
   considerLoadFactor: 0,
