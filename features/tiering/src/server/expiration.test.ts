@@ -16,9 +16,9 @@ import {
 import type { ClientService } from '@rfs/protocol/service';
 import { ExpirationPass } from './expiration.js';
 
-const HOUR_MS = 3_600_000;
+const AGE_MS = 120_000;
 const ROOT = { user: 'root' };
-const HOURLY = { id: 'r', isEnabled: true, prefix: '', expireAfterMs: HOUR_MS };
+const RULE = { id: 'r', isEnabled: true, prefix: '', expireAfterMs: AGE_MS };
 const TRASH = '/user/alice/.Trash/Current';
 
 function setUp() {
@@ -46,7 +46,7 @@ function setUp() {
   };
   const exists = (src: string) => node.call('getFileInfo', { src }, ROOT).response?.fs !== undefined;
   /** Runs a pass over /d. `before` is called before each of its calls. */
-  const pass = async (rules: LifecycleRule[], { retentionMs = HOUR_MS, before = (_method: string) => {} } = {}) => {
+  const pass = async (rules: LifecycleRule[], { retentionMs = AGE_MS, before = (_method: string) => {} } = {}) => {
     const actions: string[] = [];
     const service: ClientService = {
       stateId: node.service.stateId,
@@ -71,7 +71,7 @@ function setUp() {
     return actions;
   };
   mkdirs('/d', 0o777);
-  return { group, node, mkdirs, open, write, exists, pass, age: () => group.clock.advance(HOUR_MS + 1) };
+  return { group, node, mkdirs, open, write, exists, pass, age: () => group.clock.advance(AGE_MS + 1) };
 }
 
 test('old files with the prefix go to the trash; open ones, new ones and others stay', async () => {
@@ -83,16 +83,16 @@ test('old files with the prefix go to the trash; open ones, new ones and others 
   node.call('setTimes', { src: '/d/logs/open', mtime: 1, atime: 1 });
   assert.deepEqual(
     await pass([
-      { ...HOURLY, isEnabled: false },
-      { ...HOURLY, largerThanBytes: 0 },
-      { ...HOURLY, smallerThanBytes: 0 },
+      { ...RULE, isEnabled: false },
+      { ...RULE, largerThanBytes: 0 },
+      { ...RULE, smallerThanBytes: 0 },
     ]),
     [],
   );
   assert.deepEqual(
     await pass([
-      { ...HOURLY, prefix: 'logs/' },
-      { ...HOURLY, prefix: '.T' },
+      { ...RULE, prefix: 'logs/' },
+      { ...RULE, prefix: '.T' },
     ]),
     ['file', 'file'],
   );
@@ -109,7 +109,7 @@ test('a directory expires with its last file, and one with its own settings stay
   node.call('setXAttr', { src: '/d/put', xAttr: { namespace: 0, name: S3_OBJECT_XATTR }, flag: 1 });
   age();
   write('/d/used/new');
-  assert.deepEqual(await pass([HOURLY]), Array(5).fill('file'));
+  assert.deepEqual(await pass([RULE]), Array(5).fill('file'));
   assert.deepEqual(['/d/2020', '/d/private/below', '/d/empty', '/d/used/new'].map(exists), [false, false, true, true]);
   const marks = (src: string) => node.call('listXAttrs', { src }).response?.xAttrs.map(({ name }) => name);
   assert.deepEqual(['/d/private', '/d/put', '/d/empty'].map(marks), [
@@ -123,12 +123,12 @@ test('what is in the trash already is not replaced, also if a file is in the way
   const { group, write, exists, pass, age } = setUp();
   for (const path of ['/d/a', '/d/b/c', `${TRASH}/d/a`, `${TRASH}/d/b`]) write(path);
   age();
-  await pass([HOURLY]);
+  await pass([RULE]);
   const now = group.clock.nowMs();
   for (const name of ['a', 'b', `a${now}`, `b${now}/c`]) assert.ok(exists(`${TRASH}/d/${name}`), name);
 });
 
-for (const retentionMs of [0, HOUR_MS]) {
+for (const retentionMs of [0, AGE_MS]) {
   test(`a file that changes after it was listed stays, with a trash of ${retentionMs} ms`, async () => {
     const { group, node, write, exists, pass, age } = setUp();
     const changes = [
@@ -140,11 +140,11 @@ for (const retentionMs of [0, HOUR_MS]) {
       write('/d/f');
       age();
       const before = (method: string) => void (['delete', 'rename2'].includes(method) && change());
-      assert.deepEqual([await pass([HOURLY], { retentionMs, before }), exists('/d/f')], [[], true]);
+      assert.deepEqual([await pass([RULE], { retentionMs, before }), exists('/d/f')], [[], true]);
     }
     node.call('complete', { src: '/d/f', clientName: 'c' });
     age();
-    assert.deepEqual(await pass([HOURLY], { retentionMs }), ['file']);
+    assert.deepEqual(await pass([RULE], { retentionMs }), ['file']);
     assert.deepEqual([exists('/d/f'), exists(`${TRASH}/d/f`)], [false, retentionMs > 0]);
   });
 }
@@ -154,11 +154,11 @@ test('an expiration rule deletes only what the owner may delete, and nothing aft
   write('/d/bobs/f', { user: 'bob' });
   node.call('setPermission', { src: '/d/bobs', permission: { perm: 0o755 } }, ROOT);
   age();
-  assert.match((await pass([HOURLY])).join(), /^\/d\/bobs\/f: Permission denied: user=alice/);
+  assert.match((await pass([RULE])).join(), /^\/d\/bobs\/f: Permission denied: user=alice/);
   write('/d/mine');
   age();
   node.call('setOwner', { src: '/d', username: 'root' }, ROOT);
-  assert.match((await pass([HOURLY])).join(), /no longer owns it/);
+  assert.match((await pass([RULE])).join(), /no longer owns it/);
   assert.ok(exists('/d/bobs/f') && exists('/d/mine'));
 });
 
@@ -168,7 +168,7 @@ test('a snapshot keeps an expired file, which goes to the trash beside it', asyn
   node.call('allowSnapshot', { snapshotRoot: '/d' }, ROOT);
   node.call('createSnapshot', { snapshotRoot: '/d', snapshotName: 's' });
   age();
-  assert.deepEqual([await pass([HOURLY]), await pass([HOURLY])], [['file'], []]);
+  assert.deepEqual([await pass([RULE]), await pass([RULE])], [['file'], []]);
   assert.ok(exists('/d/.snapshot/s/f') && exists('/d/.Trash/alice/Current/d/f'));
 });
 
@@ -177,7 +177,7 @@ test('an expiration rule does not enter a protected directory', async () => {
   write('/d/kept/f');
   node.services.active.services.setLimits({ ...node.machine.limits, protectedDirectories: '/d/kept' }, () => undefined);
   age();
-  assert.deepEqual(await pass([HOURLY]), []);
+  assert.deepEqual(await pass([RULE]), []);
 });
 
 test('a new leader whose clock is ahead does not expire files early', async () => {
@@ -185,7 +185,7 @@ test('a new leader whose clock is ahead does not expire files early', async () =
   write('/d/f');
   Object.assign(node.machine.state, { appliedTerm: 2 });
   age();
-  assert.deepEqual(await pass([HOURLY]), []);
+  assert.deepEqual(await pass([RULE]), []);
 });
 
 test('abandoned uploads are removed by their keys, and a directory that only has such a name is not', async () => {
@@ -198,10 +198,8 @@ test('abandoned uploads are removed by their keys, and a directory that only has
   }
   age();
   write(`${staged('busy')}/next`);
-  assert.deepEqual(await pass([HOURLY]), []);
-  assert.deepEqual(await pass([{ id: 'u', isEnabled: true, prefix: 'tmp/', abortUploadsAfterMs: HOUR_MS }]), [
-    'upload',
-  ]);
+  assert.deepEqual(await pass([RULE]), []);
+  assert.deepEqual(await pass([{ id: 'u', isEnabled: true, prefix: 'tmp/', abortUploadsAfterMs: AGE_MS }]), ['upload']);
   assert.deepEqual(['old', 'other/part', 'busy/part', 'fake/part'].map(staged).map(exists), [false, true, true, true]);
 });
 
@@ -221,7 +219,7 @@ test("under access policies, another user's upload is aborted unless it is denie
     node.call('setXAttr', { src, xAttr, flag: 1 }, { user: 'bob' });
   }
   age();
-  const actions = await pass([{ id: 'u', isEnabled: true, prefix: '', abortUploadsAfterMs: HOUR_MS }]);
+  const actions = await pass([{ id: 'u', isEnabled: true, prefix: '', abortUploadsAfterMs: AGE_MS }]);
   assert.match(String(actions), /Permission denied.*has subdirectories,upload$/);
   assert.deepEqual(uploads.map(exists), [true, true, false]);
 });
@@ -256,7 +254,7 @@ test('an expiration rule changes nothing in the target of a mirror, and moves no
   mkdirs('/user', 0o777, ROOT);
   for (const path of ['/d/copy', '/user']) mark(path);
   age();
-  assert.deepEqual(await pass([HOURLY]), [`/d/own: the trash ${TRASH} is in the target of a mirror`]);
-  assert.deepEqual(await pass([HOURLY], { retentionMs: 0 }), ['file']);
+  assert.deepEqual(await pass([RULE]), [`/d/own: the trash ${TRASH} is in the target of a mirror`]);
+  assert.deepEqual(await pass([RULE], { retentionMs: 0 }), ['file']);
   assert.deepEqual(['/d/copy/f', '/d/own', '/user/alice'].map(exists), [true, false, false]);
 });

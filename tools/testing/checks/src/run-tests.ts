@@ -30,7 +30,7 @@ const CONCURRENT_PROCESSES = Math.min(availableParallelism() + 1, 8);
 const STALL_TIMEOUT_MS = 10 * 60_000;
 /** A long batch is named at this interval, so that its log can be read while it runs. */
 const NOTICE_MS = 3 * 60_000;
-/** Loading and optimizing the code takes longer than most test files, so this many of one package share a process. */
+/** Loading and optimizing the code takes longer than most test files, so this many share a process. */
 const FILES_IN_PROCESS = 64;
 /** Test files that get a process of their own, because they take long or start processes and threads. */
 const OWN_PROCESS = /\.(it|sim|ci|slow)\.test\.ts$/;
@@ -48,18 +48,27 @@ interface Batch {
   readonly paths: string[];
 }
 
-/** The longest batches come first, so that the run does not end with one long test and an idle core. */
+function packageOf(path: string): string {
+  return path.slice(0, path.indexOf('/src/'));
+}
+
+/**
+ * Small packages share a process. The largest packages have the longest tests and come first, so that the run does not
+ * end with one long batch and an idle core.
+ */
 function planBatches(paths: readonly string[]): Batch[] {
-  const own: Batch[] = [];
-  const shared: Batch[] = [];
-  for (const path of paths) {
-    const name = path.slice(0, path.indexOf('/src/'));
-    const last = shared.at(-1);
-    if (OWN_PROCESS.test(path)) own.push({ name: path, paths: [path] });
-    else if (last?.name === name && last.paths.length < FILES_IN_PROCESS) last.paths.push(path);
-    else shared.push({ name, paths: [path] });
-  }
-  return [...own, ...shared.sort((a, b) => b.paths.length - a.paths.length)];
+  const own = paths.filter((path) => OWN_PROCESS.test(path));
+  const byPackage = new Map<string, string[]>();
+  for (const path of paths.filter((each) => !own.includes(each)))
+    byPackage.set(packageOf(path), [...(byPackage.get(packageOf(path)) ?? []), path]);
+  const others = [...byPackage.values()].sort((a, b) => b.length - a.length).flat();
+  const shared = Array.from({ length: Math.ceil(others.length / FILES_IN_PROCESS) }, (_, at) =>
+    others.slice(at * FILES_IN_PROCESS, (at + 1) * FILES_IN_PROCESS),
+  );
+  return [
+    ...own.map((path) => ({ name: path, paths: [path] })),
+    ...shared.map((each) => ({ name: [...new Set(each.map(packageOf))].join(' '), paths: each })),
+  ];
 }
 
 function compiledFile(path: string): string {

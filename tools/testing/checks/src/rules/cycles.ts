@@ -16,6 +16,7 @@ export function findImportCycles({ files, packages }: Project): Finding[] {
         .filter((path) => byPath.has(path)),
     ]),
   );
+  removeAcyclicFiles(next);
   const seen = new Set<string>();
   const findings: Finding[] = [];
   for (const file of files) {
@@ -35,6 +36,14 @@ export function findImportCycles({ files, packages }: Project): Finding[] {
     );
   }
   return findings;
+}
+
+/** Removes the files from which no cycle can be reached, because a search from each file takes seconds. */
+function removeAcyclicFiles(next: Map<string, string[]>): void {
+  for (let before = Number.POSITIVE_INFINITY; next.size < before; ) {
+    before = next.size;
+    for (const [path, imports] of next) if (!imports.some((each) => next.has(each))) next.delete(path);
+  }
 }
 
 /** A shortest path from `start` back to itself, without the end. */

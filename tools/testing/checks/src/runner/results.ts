@@ -13,7 +13,7 @@ export interface TestResult {
 
 /** What one process of tests has done. */
 export interface TestProcessResult {
-  /** Its test file, or the directory of its test files, relative to the project. */
+  /** Its test file, or the packages of its test files, relative to the project. */
   readonly name: string;
   readonly tests: readonly TestResult[];
   /** Its standard output and standard error. */
