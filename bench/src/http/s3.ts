@@ -1,6 +1,7 @@
 import { createHash, createHmac } from 'node:crypto';
 import { once } from 'node:events';
 import { Agent, type IncomingMessage, request } from 'node:http';
+import { Agent as TlsAgent } from 'node:https';
 import { Readable } from 'node:stream';
 
 interface Server {
@@ -14,7 +15,7 @@ const SIGNED = 'host;x-amz-content-sha256;x-amz-date';
 /** A client that costs little: it signs no bodies, and keeps none. */
 export class S3Client {
   private readonly server: Server;
-  private readonly agent = new Agent({ keepAlive: true });
+  private readonly agent: Agent;
   private readonly url: URL;
   private readonly scope = [
     new Date().toISOString().slice(0, 10).replaceAll('-', ''),
@@ -24,7 +25,9 @@ export class S3Client {
   ];
   private readonly signingKey: Uint8Array;
 
-  constructor(server: Server) {
+  /** @param ca the certificate of the gateway's CA, if it uses HTTPS */
+  constructor(server: Server, ca?: Buffer) {
+    this.agent = ca === undefined ? new Agent({ keepAlive: true }) : new TlsAgent({ keepAlive: true, ca });
     this.server = server;
     this.url = new URL(server.endpoint);
     const sign = (key: Uint8Array, part: string): Uint8Array => createHmac('sha256', key).update(part).digest();
@@ -38,7 +41,8 @@ export class S3Client {
   async send(method: string, path: string, body: readonly Buffer[] = []): Promise<number> {
     const length = body.reduce((sum, piece) => sum + piece.length, 0);
     const headers = { ...this.signature(method, path), 'content-length': length };
-    const sent = request({ agent: this.agent, host: this.url.hostname, port: this.url.port, method, path, headers });
+    const { protocol, hostname, port } = this.url;
+    const sent = request({ agent: this.agent, protocol, hostname, port, method, path, headers });
     if (body.length > 1) Readable.from(body).pipe(sent);
     else sent.end(body[0]);
     const response = await new Promise<IncomingMessage>((resolve, reject) =>

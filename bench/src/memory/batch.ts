@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { S3Client, WebHdfsClient } from '../http/index.js';
-import type { readClusterDescription } from '../peers/index.js';
 
 const CONTENT = randomBytes(20_000);
 const CONCURRENCY = 8;
@@ -10,7 +9,16 @@ export const ROOT = '/leaks';
 /** An erasure-coded directory. */
 export const STRIPED = `${ROOT}/striped`;
 
-type Cluster = ReturnType<typeof readClusterDescription>;
+/** The addresses of a secure cluster, and the credentials of a user. */
+export interface Cluster {
+  readonly conf: string;
+  readonly webhdfs: string;
+  readonly ca: Buffer;
+  /** The file with a delegation token, and the same token for HTTP. */
+  readonly tokenFile: string;
+  readonly token: string;
+  readonly s3: ConstructorParameters<typeof S3Client>[0];
+}
 
 /** Runs `sessions` client sessions, which leave no file behind. No path, connection or client name is used twice. */
 export async function runBatch(cluster: Cluster, batch: number, sessions: number): Promise<void> {
@@ -21,9 +29,11 @@ export async function runBatch(cluster: Cluster, batch: number, sessions: number
   await Promise.all(Array.from({ length: CONCURRENCY }, runSessions));
 }
 
-async function runSession({ conf, webhdfs, s3: gateway }: Cluster, name: string): Promise<void> {
+async function runSession({ conf, webhdfs, ca, tokenFile, token, s3: gateway }: Cluster, name: string): Promise<void> {
   const directory = `${ROOT}/${name}`;
-  const client = openClient(findClientConfig({ environment: {}, confDirectory: conf }));
+  const client = openClient(
+    findClientConfig({ environment: { HADOOP_TOKEN_FILE_LOCATION: tokenFile }, confDirectory: conf }),
+  );
   for (const path of [`${directory}/rpc`, `${STRIPED}/${name}`]) {
     const output = await client.create(path);
     await output.write(CONTENT);
@@ -37,14 +47,14 @@ async function runSession({ conf, webhdfs, s3: gateway }: Cluster, name: string)
   await abandoned.hflush();
   abandoned.abort();
 
-  const web = new WebHdfsClient(webhdfs, client.user);
+  const web = new WebHdfsClient(webhdfs, client.user, token);
   await web.create(`${directory}/web`, CONTENT, 1);
   await web.open(`${directory}/web`);
   await web.request('GET', directory, 'op=LISTSTATUS');
   await web.request('GET', `${directory}/missing`, 'op=GETFILESTATUS', 404);
   web.close();
 
-  const s3 = new S3Client(gateway!);
+  const s3 = new S3Client(gateway, ca);
   await s3.send('PUT', `${directory}/s3`, [CONTENT]);
   await s3.send('GET', `${directory}/s3`);
   s3.close();

@@ -14,11 +14,11 @@ import {
   withScratchDirectory,
 } from '../peers/index.js';
 import { markdownTable } from '../report/index.js';
-import { ROOT, runBatch, STRIPED } from './batch.js';
+import { type Cluster, ROOT, runBatch, STRIPED } from './batch.js';
 import type { MemoryUsage } from './probe.js';
 
 /**
- * Do the daemons leak? Measures their memory after equal batches of work, and then compares the heap snapshots of all
+ * Do the daemons of a secure cluster with audit logs leak? Measures their memory after equal batches of work, and then compares the heap snapshots of all
  * their threads before and after one more batch. The snapshots come last, because they allocate native memory themselves.
  */
 const { values } = parseArgs({
@@ -28,6 +28,7 @@ const [batches, sessions] = [Number(values.batches), Number(values.sessions)];
 /** Time for the deletion of replicas, and for the expiry of idle connections and cached files. */
 const SETTLE_MS = 20_000;
 const SETTINGS = [
+  'rfs.namenode.rpc.workers=2',
   // A heap snapshot blocks a namenode for many seconds, and must not cause an election.
   'rfs.raft.election-timeout=60s',
   // What is retained by design is given limits that the first batch reaches.
@@ -37,6 +38,8 @@ const SETTINGS = [
   'rfs.events.retained.bytes=256k',
   'dfs.blockreport.intervalMsec=20000',
 ];
+const USER = 'alice';
+const COLUMNS = 8;
 const MIB = 2 ** 20;
 
 /** A thread's probe. Resolves with undefined if the thread has exited. */
@@ -49,19 +52,31 @@ await withScratchDirectory('leaks', async (scratch) => {
   process.env.RFS_PROBE_SOCKET = socketPath;
   process.env.RFS_NODE_FLAGS = `--expose-gc --require ${join(import.meta.dirname, 'probe.js')}`;
   const layout = ['--namenodes', '3', '--datanodes', '3', '--s3', '--no-restart', '--dir', join(scratch, 'cluster')];
+  const audit = [1, 2, 3].map((n) => `rfs.audit.file.rfs.namenode${n}=${join(scratch, `audit${n}.log`)}`);
   const { description: cluster, stop } = await rfsUp(
-    [...layout, ...SETTINGS.flatMap((s) => ['-D', s])],
+    ['--secure', ...layout, ...[...SETTINGS, ...audit].flatMap((s) => ['-D', s])],
     SERVER_AND_LOAD_CORES,
   );
   try {
     process.env.HADOOP_CONF_DIR = cluster.conf;
+    process.env.RFS_TLS_DIRECTORY = cluster.tls!.directory;
+    const tokenFile = join(scratch, 'token');
     for (const command of [
       `fs -mkdir -p ${STRIPED}`,
       'ec -enablePolicy -policy XOR-2-1-1024k',
       `ec -setPolicy -policy XOR-2-1-1024k -path ${STRIPED}`,
       `dfsadmin -allowSnapshot ${ROOT}`,
+      `fs -chown -R ${USER} ${ROOT}`,
+      `token create ${USER} -o ${tokenFile}`,
     ])
-      await runProgram(process.execPath, [RFS_PROGRAM_PATH, ...command.split(' ')]);
+      await rfs(command);
+    const access: Cluster = {
+      ...cluster,
+      ca: readFileSync(cluster.tls!.ca),
+      tokenFile,
+      token: (await rfs(`token show ${tokenFile} --url`)).trim(),
+      s3: { endpoint: cluster.s3!.endpoint, ...JSON.parse(await rfs(`s3 key create ${USER} --json`)) },
+    };
     const daemons = Object.entries({
       leader: cluster.namenodes.find(({ state }) => state === 'active')!.pid,
       follower: cluster.namenodes.find(({ state }) => state !== 'active')!.pid,
@@ -69,7 +84,7 @@ await withScratchDirectory('leaks', async (scratch) => {
       'S3 gateway': cluster.s3!.pid,
     });
     const work = async (batch: number): Promise<void> => {
-      await runBatch(cluster, batch, sessions);
+      await runBatch(access, batch, sessions);
       await sleep(SETTLE_MS);
       process.stderr.write(`batch ${batch} of ${batches + 1} after ${Math.round(process.uptime())} s\n`);
     };
@@ -79,6 +94,10 @@ await withScratchDirectory('leaks', async (scratch) => {
     await stop();
   }
 });
+
+function rfs(command: string): Promise<string> {
+  return runProgram(process.execPath, [RFS_PROGRAM_PATH, ...command.split(' ')]);
+}
 
 type Daemons = readonly (readonly [name: string, pid: number])[];
 
@@ -90,6 +109,7 @@ async function printUsage(daemons: Daemons, work: (batch: number) => Promise<voi
     // The first collection only schedules the release of buffers.
     await measureThreads();
     const threads = await measureThreads();
+    if (batch % Math.ceil(batches / COLUMNS) !== 0) continue;
     add('MiB after batch', String(batch));
     for (const [name, pid] of daemons) {
       const total = (field: keyof MemoryUsage): number =>

@@ -23,6 +23,8 @@ export interface RfsUpDescription {
   readonly hdfs: string;
   readonly webhdfs: string;
   readonly conf: string;
+  /** Only with --secure. `directory` has the superuser's certificate. */
+  readonly tls?: { readonly ca: string; readonly directory: string };
   readonly s3?: {
     readonly pid: number;
     readonly endpoint: string;
