@@ -34,9 +34,8 @@ for (const { page, command } of chosen.filter(({ command }) => !finished.include
     process.exitCode = 1;
   });
 }
-const headlines = readHeadlines(readSections());
-replaceSection('README.md', 'npm run bench', `\n${headlineTable(headlines)}`);
-writeFileSync(CHART, renderSpeedupChart(HEADLINE_TITLE, headlines));
+replaceSection('README.md', 'npm run bench', `\n${headlineTable(readHeadlines(readSections(), 'README'))}`);
+writeFileSync(CHART, renderSpeedupChart(HEADLINE_TITLE, readHeadlines(readSections())));
 
 function readSections(): { page: string; command: string; text: string }[] {
   return readdirSync(RESULTS).flatMap((name) => {
