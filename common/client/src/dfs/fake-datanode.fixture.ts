@@ -40,6 +40,8 @@ export interface FakeDatanodeFaults {
   badLink?: string | undefined;
   /** Closes the connection of a reader after this many bytes. */
   cutReadAfter?: number | undefined;
+  /** Begins each read at this position, whatever was requested. */
+  readStart?: number | undefined;
   /** Holds back the rest of a read after this many bytes, until `resume`. */
   pauseReadAfter?: number | undefined;
   /** Never answers a read. */
@@ -246,7 +248,7 @@ class Session {
       this.respond({ status: Status.ERROR, message: 'no such replica' });
       return;
     }
-    const start = request.offset - (request.offset % CHUNK_BYTES);
+    const start = faults.readStart ?? request.offset - (request.offset % CHUNK_BYTES);
     const end = Math.min(stored.length, Math.ceil((request.offset + request.len) / CHUNK_BYTES) * CHUNK_BYTES);
     const checksum = { type: ChecksumTypeProto.CHECKSUM_CRC32C, bytesPerChecksum: CHUNK_BYTES };
     this.respond({ status: Status.SUCCESS, readOpChecksumInfo: { checksum, chunkOffset: start } });

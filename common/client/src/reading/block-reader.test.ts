@@ -48,3 +48,15 @@ test('the last piece of a stream that is closed early is never overwritten', asy
     assert.ok(FILES[0]!.subarray(0, piece.length).equals(piece));
   }
 });
+
+test('a response that begins after the requested offset is refused, instead of giving other bytes', async (t) => {
+  const cluster = await FakeCluster.start(1);
+  t.after(() => cluster.stop());
+  const client = cluster.client({ 'dfs.client.max.block.acquire.failures': '1' });
+  const out = await client.create('/file');
+  await out.write(FILES[0]!.subarray(0, 2000));
+  await out.close();
+  cluster.node('dn1').faults.readStart = 512;
+  const input = await client.open('/file');
+  await assert.rejects(input.read(0, Buffer.alloc(2000)), /begins at offset 512, after 0/);
+});

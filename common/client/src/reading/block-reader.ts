@@ -218,6 +218,8 @@ export class BlockReader {
     }
     const info = response.readOpChecksumInfo;
     if (info === undefined) throw new MalformedBytes('the response to a read has no checksum info');
+    if (info.chunkOffset > this.range.offset)
+      throw new MalformedBytes(`the response begins at offset ${info.chunkOffset}, after ${this.range.offset}`);
     this.checksumType = info.checksum.type;
     this.bytesPerChecksum = info.checksum.bytesPerChecksum;
     this.position = info.chunkOffset;
