@@ -49,6 +49,7 @@ export const TEST_NAMENODE_STATUS: NamenodeStatusSnapshot = {
   hostName: 'vm',
   version: '3.4.1',
   isSecure: false,
+  usesKerberos: false,
   nowMs: 1795263640000,
   startedMs: 1795263601297,
   deletesFromMs: 1795263601297,

@@ -117,6 +117,7 @@ export interface NamenodeStatusSnapshot {
   /** The HDFS version that this namenode behaves like. */
   readonly version: string;
   readonly isSecure: boolean;
+  readonly usesKerberos: boolean;
   /** Wall clock, ms since the epoch. */
   readonly nowMs: number;
   readonly startedMs: number;

@@ -42,6 +42,7 @@ function setUp() {
     version: '3.4.1',
     minFreeRatio: 0.1,
     isSecure: false,
+    usesKerberos: false,
     startedMs: clock.nowMs(),
     deletesFromMs: 0,
     process: TEST_NAMENODE_STATUS.process,

@@ -41,6 +41,7 @@ export interface StateMachineStatusViewOptions {
   readonly hostName: string;
   readonly version: string;
   readonly isSecure: boolean;
+  readonly usesKerberos: boolean;
   readonly minFreeRatio: number;
   readonly startedMs: number;
   readonly deletesFromMs: number;
@@ -91,6 +92,7 @@ export class StateMachineStatusView implements NamenodeStatusView {
       hostName: fixed.hostName,
       version: fixed.version,
       isSecure: fixed.isSecure,
+      usesKerberos: fixed.usesKerberos,
       nowMs: clock.nowMs(),
       startedMs: fixed.startedMs,
       deletesFromMs: fixed.deletesFromMs,

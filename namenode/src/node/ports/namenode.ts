@@ -2,6 +2,7 @@ import { hostname } from 'node:os';
 import { formatAddress } from '@rfs/base/address';
 import { type Config, isSecure, namenodeOptions as options, redactUrlPassword } from '@rfs/base/config';
 import type { ProcessMonitor } from '@rfs/base/metrics';
+import { usesKerberos } from '@rfs/protocol/kerberos';
 import { CorruptFileListCache } from '../../admin/index.js';
 import { HDFS_VERSION } from '../../datanodes/index.js';
 import { StateMachineStatusView } from '../../endpoints/index.js';
@@ -56,6 +57,7 @@ export function createNamenodeStatusView(
     hostName: hostname(),
     version: HDFS_VERSION,
     isSecure: isSecure(config),
+    usesKerberos: usesKerberos(config),
     minFreeRatio: config.get(options.retentionMinFreeRatio),
     startedMs,
     maxObjects: config.get(options.maximumObjects),

@@ -26,7 +26,7 @@ const BUSY = 32;
 
 /** All datanodes without their volumes, sorted by rack and name, or the datanode named `only` with its volumes. */
 export function toDatanodeListJson(
-  { nowMs, datanodes }: NamenodeStatusSnapshot,
+  { nowMs, datanodes, usesKerberos }: NamenodeStatusSnapshot,
   only = '',
 ): {
   readonly atMs: number;
@@ -38,10 +38,10 @@ export function toDatanodeListJson(
     const named = datanodes.filter((node) => datanodeName(node) === only);
     return {
       atMs: nowMs,
-      datanodes: named.map((node) => ({ ...datanodeOf(node, nowMs, middle), volumes: volumesOf(node) })),
+      datanodes: named.map((node) => ({ ...datanodeOf(node, nowMs, middle, usesKerberos), volumes: volumesOf(node) })),
     };
   }
-  const shown = datanodes.map((node) => datanodeOf(node, nowMs, middle));
+  const shown = datanodes.map((node) => datanodeOf(node, nowMs, middle, usesKerberos));
   const key = ({ rack, name }: DatanodeJson): string => `${rack} ${name}`;
   return { atMs: nowMs, datanodes: shown.sort((a, b) => (key(a) < key(b) ? -1 : 1)) };
 }
@@ -59,13 +59,15 @@ function volumesOf({ storages }: DatanodeStatusSnapshot) {
   }));
 }
 
-function datanodeOf(node: DatanodeStatusSnapshot, nowMs: number, middle: number): DatanodeJson {
+function datanodeOf(node: DatanodeStatusSnapshot, nowMs: number, middle: number, usesKerberos: boolean): DatanodeJson {
   const { leaving, maintenanceLeftMs } = node;
+  // SPNEGO requests a ticket for HTTP/ and the host of the URL.
+  const host = usesKerberos ? node.hostName : node.ipAddr;
   return {
     name: datanodeName(node),
     id: node.uuid,
     hostName: node.hostName,
-    url: `${node.infoPort > 0 ? 'http' : 'https'}://${formatAddress({ host: node.ipAddr, port: node.infoPort || node.infoSecurePort })}`,
+    url: `${node.infoPort > 0 ? 'http' : 'https'}://${formatAddress({ host, port: node.infoPort || node.infoSecurePort })}`,
     rack: node.rack,
     version: node.softwareVersion,
     state: node.alive ? (node.stale ? 'stale' : 'live') : 'dead',

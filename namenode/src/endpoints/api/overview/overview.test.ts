@@ -326,6 +326,13 @@ test('a datanode that others call slow is reported', () => {
   assert.equal(shown?.slow, 'Its peers wait 75 ms per packet; 1 ms is typical.');
 });
 
+test('with Kerberos, the URL of a datanode has its host name, because no principal has its address', () => {
+  const urlOf = (usesKerberos: boolean) =>
+    toDatanodeListJson({ ...TEST_NAMENODE_STATUS, datanodes: [TEST_DATANODE_STATUS], usesKerberos }).datanodes[0]?.url;
+  assert.equal(urlOf(true), 'http://localhost:48455');
+  assert.equal(urlOf(false), 'http://127.0.0.1:48455');
+});
+
 test('a slow disk is reported with its directory, unless its datanode is dead', () => {
   const slow = { ...TEST_DATANODE_STATUS, xferPort: 2, slowDisks: [{ directory: '/data/3', latencyMs: 119.2 }] };
   const { sentences } = stateOf({ datanodes: [TEST_DATANODE_STATUS, slow, { ...slow, alive: false }] });
