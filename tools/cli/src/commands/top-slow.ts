@@ -61,3 +61,12 @@ export function formatSlowOperations(
   ];
   return tables.map((rows) => `${formatTableLines(rows).join('\n')}\n`).join('\n');
 }
+
+/** The warning for a federation, with the command for each namenode of the other nameservices. */
+export function describeOtherNameservices(httpAddresses: readonly string[], scheme: 'http' | 'https'): string {
+  const commands = httpAddresses.map(
+    (address) =>
+      `  rfs top -fs hdfs://${address.replace(/:\d+$/, '')} -D dfs.namenode.${scheme}-address=${address} --slow\n`,
+  );
+  return `rfs top: the calls and paths of other nameservices are not included. Query one namenode of each:\n${commands.join('')}`;
+}

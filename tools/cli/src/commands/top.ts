@@ -1,3 +1,4 @@
+import { httpSchemeOf } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { fetchConsoleApiJson } from '@rfs/client/http';
 import type { SlowOperationsReport, TopActivityReport } from '@rfs/namenode/endpoints';
@@ -6,7 +7,7 @@ import { takeGenericOptions } from '../hadoop/index.js';
 import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../options/index.js';
 import { formatTableLines } from '../text/index.js';
 import { DfsAdminClient } from './dfsadmin/index.js';
-import { formatSlowOperations, slowOperationsQuery } from './top-slow.js';
+import { describeOtherNameservices, formatSlowOperations, slowOperationsQuery } from './top-slow.js';
 
 const USAGE = `$0 [options]
 
@@ -54,6 +55,8 @@ export const topCommand = createCommand('rfs top', async (args, context) => {
     for (const daemon of slow.unreachable) {
       terminal.err(`rfs top: the records of ${daemon} could not be read, so a cause there is not found\n`);
     }
+    if (slow.otherNameservices.length > 0)
+      terminal.err(describeOtherNameservices(slow.otherNameservices, httpSchemeOf(web.http.options.config)));
     return 0;
   }
   const busiest = (await fetchConsoleApiJson(web, `/api/v1/busiest?minutes=${minutes}`)) as TopActivityReport;

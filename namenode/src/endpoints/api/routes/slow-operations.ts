@@ -20,7 +20,7 @@ const SHOWN = 100;
 const TIME_BOUNDS = { minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
 const responseSchema = Type.Object({ operations: Type.Array(slowOperationSchema) });
 
-export interface SlowOperationRouteOptions extends Pick<TopCallsRouteOptions, 'findKnown'> {
+export interface SlowOperationRouteOptions extends Pick<TopCallsRouteOptions, 'findKnown' | 'otherNameservices'> {
   readonly slowOperations: Pick<SlowOperationLog, 'list'>;
   /** The path of the file that has a block, which is given as in `SlowOperation`; undefined if it is unknown. */
   readonly pathOfBlock: (block: string) => string | undefined;
@@ -85,13 +85,18 @@ export class SlowOperationCollector {
         (query.user === '' || user === query.user) &&
         (query.path === '' || (path !== undefined && `${path}/`.startsWith(directory))),
     );
-    return { causes: causes.slice(0, SHOWN), operations: operations.slice(0, SHOWN), unreachable };
+    return {
+      causes: causes.slice(0, SHOWN),
+      operations: operations.slice(0, SHOWN),
+      unreachable,
+      otherNameservices: [...this.options.otherNameservices()],
+    };
   }
 
   /** This namenode's part of `collect` on another one. */
   async collectOwn(caller: Caller, range: TimeRange): Promise<SlowOperationsReport | Failure> {
     const operations = await this.visibleTo(caller, this.ownOperations(range));
-    return isFailure(operations) ? operations : { causes: [], operations, unreachable: [] };
+    return isFailure(operations) ? operations : { causes: [], operations, unreachable: [], otherNameservices: [] };
   }
 
   private ownOperations(range: TimeRange): DaemonSlowOperation[] {

@@ -37,6 +37,9 @@ export const slowOperationsSchema = Type.Object({
     Type.Object({ ...slowOperationSchema.properties, daemon, cause: optionalText('Where the delay came from.') }),
   ),
   unreachable: Type.Array(Type.String(), { description: 'The daemons whose records are missing.' }),
+  otherNameservices: Type.Array(Type.String(), {
+    description: 'The HTTP addresses of the namenodes in other nameservices, whose calls and paths are not included.',
+  }),
 });
 
 export type SlowOperationsReport = Static<typeof slowOperationsSchema>;
