@@ -42,6 +42,8 @@ export interface FakeDatanodeFaults {
   cutReadAfter?: number | undefined;
   /** Begins each read at this position, whatever was requested. */
   readStart?: number | undefined;
+  /** Begins each read with a heartbeat packet, which only writers may send. */
+  heartbeatInRead?: boolean | undefined;
   /** Holds back the rest of a read after this many bytes, until `resume`. */
   pauseReadAfter?: number | undefined;
   /** Never answers a read. */
@@ -253,6 +255,8 @@ class Session {
     const checksum = { type: ChecksumTypeProto.CHECKSUM_CRC32C, bytesPerChecksum: CHUNK_BYTES };
     this.respond({ status: Status.SUCCESS, readOpChecksumInfo: { checksum, chunkOffset: start } });
     this.served = true;
+    if (faults.heartbeatInRead)
+      this.socket.write(Buffer.concat(encodePacketBuffers(HEARTBEAT_SEQNO, start, Buffer.alloc(0), Buffer.alloc(0))));
     let seqno = 0;
     for (let at = start; at < end; at += SENT_BYTES) {
       if (faults.cutReadAfter !== undefined && at - start >= faults.cutReadAfter) {

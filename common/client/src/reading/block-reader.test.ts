@@ -49,14 +49,27 @@ test('the last piece of a stream that is closed early is never overwritten', asy
   }
 });
 
-test('a response that begins after the requested offset is refused, instead of giving other bytes', async (t) => {
-  const cluster = await FakeCluster.start(1);
-  t.after(() => cluster.stop());
-  const client = cluster.client({ 'dfs.client.max.block.acquire.failures': '1' });
-  const out = await client.create('/file');
-  await out.write(FILES[0]!.subarray(0, 2000));
-  await out.close();
-  cluster.node('dn1').faults.readStart = 512;
-  const input = await client.open('/file');
-  await assert.rejects(input.read(0, Buffer.alloc(2000)), /begins at offset 512, after 0/);
-});
+for (const [problem, faults, message] of [
+  [
+    'it begins after the requested offset, which would give other bytes',
+    { readStart: 512 },
+    /begins at offset 512, after 0/,
+  ],
+  [
+    'it has heartbeats, which could keep the read waiting forever',
+    { heartbeatInRead: true },
+    /without data is not the last/,
+  ],
+] as const) {
+  test(`a response is refused if ${problem}`, async (t) => {
+    const cluster = await FakeCluster.start(1);
+    t.after(() => cluster.stop());
+    const client = cluster.client({ 'dfs.client.max.block.acquire.failures': '1' });
+    const out = await client.create('/file');
+    await out.write(FILES[0]!.subarray(0, 2000));
+    await out.close();
+    Object.assign(cluster.node('dn1').faults, faults);
+    const input = await client.open('/file');
+    await assert.rejects(input.read(0, Buffer.alloc(2000)), message);
+  });
+}

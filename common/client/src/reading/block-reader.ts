@@ -12,7 +12,7 @@ import {
   OpReadBlockProto,
   Status,
 } from '@rfs/protocol/messages';
-import { type DataConnection, HEARTBEAT_SEQNO, Op, type Packet, traceInfoOf } from '@rfs/protocol/transfer';
+import { type DataConnection, Op, type Packet, traceInfoOf } from '@rfs/protocol/transfer';
 import { findCorruptChunk } from './checksums.js';
 import type { DatanodeReadConnections } from './connections.js';
 import { ReplicaReadError } from './errors.js';
@@ -228,9 +228,10 @@ export class BlockReader {
 
   private accept(packet: Packet): void {
     const { offset, dataLength, data, checksums } = packet;
-    if (packet.seqno === HEARTBEAT_SEQNO) return;
     if (dataLength === 0) {
-      if (packet.last) this.finish();
+      // Such packets would keep a read from timing out (PacketHeader.sanityCheck).
+      if (!packet.last) throw new MalformedBytes('a packet without data is not the last one');
+      this.finish();
       return;
     }
     if (offset !== this.position) throw new MalformedBytes(`a packet at offset ${offset} instead of ${this.position}`);
