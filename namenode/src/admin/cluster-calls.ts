@@ -1,6 +1,8 @@
+import { encodeToBytes } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { failure } from '@rfs/protocol/exceptions';
 import {
+  DatanodeStorageReportProto,
   DatanodeReportTypeProto as ReportType,
   SafeModeActionProto as SafeModeAction,
   RollingUpgradeActionProto as UpgradeAction,
@@ -15,15 +17,24 @@ import {
   storageReportMessage,
 } from '../clients/index.js';
 import { CommandKind, checkSuperuser, type StateMachine } from '../namespace/index.js';
-import { CommandReplySink, type Proposer } from '../runtime/index.js';
+import {
+  type ClientWorkScheduler,
+  CommandReplySink,
+  type Proposer,
+  runInSlices,
+  type Steps,
+} from '../runtime/index.js';
 
 export interface ClusterCallDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly proposer: Proposer;
+  readonly scheduler: ClientWorkScheduler;
   readonly lostIds: UnknownBlockIdSkipper;
   readonly clock: Clock;
 }
+
+const DATANODES_PER_STEP = 16;
 
 const reportKinds: Record<ReportType, DatanodeReportKind> = {
   [ReportType.ALL]: 'ALL',
@@ -49,6 +60,19 @@ const upgradeOperations: Record<UpgradeAction, string> = {
 
 function clockOffset(deps: ClusterCallDeps): MonotonicToWallClockOffset {
   return { wallMinusMonotonicMs: deps.clock.nowMs() - deps.clock.monotonicMs() };
+}
+
+/** PERF: each datanode is encoded in advance, so that the reply only copies bytes. */
+function* encodeStorageReports(deps: ClusterCallDeps, kind: DatanodeReportKind): Steps<DatanodeStorageReportProto[]> {
+  const clock = clockOffset(deps);
+  const reports: DatanodeStorageReportProto[] = [];
+  for (const datanode of deps.blocks.datanodeReport(kind)) {
+    const datanodeInfo = datanodeInfoMessage(datanode, clock);
+    const report = { datanodeInfo, storageReports: datanode.storages.map(storageReportMessage) };
+    reports.push({ ...report, encoded: encodeToBytes(DatanodeStorageReportProto, report) });
+    if (reports.length % DATANODES_PER_STEP === 0) yield;
+  }
+  return reports;
 }
 
 /**
@@ -114,7 +138,7 @@ export const clusterCalls = {
   },
   getDatanodeStorageReport: {
     route: 'LEADER',
-    target: 'ALL',
+    target: 'ANY',
     audit: { command: 'getDatanodeStorageReport' },
     handler: (deps, request, _context, caller, sink) => {
       const denied = checkSuperuser(caller, 'getDatanodeStorageReport');
@@ -122,14 +146,12 @@ export const clusterCalls = {
         sink.fail(denied);
         return;
       }
-      const clock = clockOffset(deps);
-      const datanodes = deps.blocks.datanodeReport(reportKinds[request.type]);
-      sink.reply({
-        datanodeStorageReports: datanodes.map((datanode) => ({
-          datanodeInfo: datanodeInfoMessage(datanode, clock),
-          storageReports: datanode.storages.map(storageReportMessage),
-        })),
-      });
+      runInSlices(
+        deps.scheduler,
+        encodeStorageReports(deps, reportKinds[request.type]),
+        (datanodeStorageReports) => sink.reply({ datanodeStorageReports }),
+        (refusal) => sink.fail(refusal),
+      );
     },
   },
   getSlowDatanodeReport: {

@@ -553,7 +553,7 @@ export class BlockManager {
       safeBlocks,
       completeBlocks,
       liveDatanodes: datanodes.liveCount,
-      // PERF: this visits all storages, and the message of a refused call does not need it.
+      // PERF: this visits all datanodes, and the message of a refused call does not need it.
       get mayTakeOver() {
         return !status.leader && safeBlocks >= completeBlocks && datanodes.haveReported();
       },

@@ -34,7 +34,7 @@ import { type BlockTokenIssuer, NO_BLOCK_TOKENS } from './block-tokens.js';
 import { type CallDeclarations, liveOrSnapshotTreeFor, pathReadCallTraits, replyWith } from './call-declaration.js';
 import type { ClientCallConfig } from './config.js';
 import { redactRealPaths } from './failure-messages.js';
-import { checkAllReplicasReported, type FsckRepairDeps } from './fsck-repair-checks.js';
+import { checkAllReplicasReported, type FsckRepairDeps, runRepairCheck } from './fsck-repair-checks.js';
 import { batchedListing, batchedListingAuditLines, type ListingPageReader } from './listings/batched-listing.js';
 import type { ListingCache } from './listings/listing-cache.js';
 import { checkLastBlockHasLocations, type LocatedBlockDeps, locatedBlocks } from './proto-conversion/located-blocks.js';
@@ -100,12 +100,13 @@ function serveLocations(
   }
   if (request.rfsIsRepair === true) {
     const main = deps.onMainThread();
+    const respond = (refusal: Failure | undefined): void => {
+      const located = refusal ?? locatedBlocks(locationSource(deps, context, true, 'repair', true), found);
+      replyWith(sink, located, (locations) => ({ locations }));
+    };
     // Readers and datanodes report damaged replicas only to the leader.
-    const refusal = main.proposer.leading
-      ? checkAllReplicasReported(main, found)
-      : failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.');
-    const located = refusal ?? locatedBlocks(locationSource(deps, context, true, 'repair', true), found);
-    replyWith(sink, located, (locations) => ({ locations }));
+    if (main.proposer.leading) runRepairCheck(main, checkAllReplicasReported(main, found), context.user, respond);
+    else respond(failure('ObserverRetryOnActiveException', 'Only the leader knows which replicas are damaged.'));
     return;
   }
   // A reader requests a few blocks at a time. A checksum or a tool requests an unlimited length.

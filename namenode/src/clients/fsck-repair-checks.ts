@@ -6,9 +6,11 @@ import {
   type Caller,
   type FileBlocks,
   getFileBlocks,
+  type KnownStorage,
   type KnownStorages,
   type StateMachine,
 } from '../namespace/index.js';
+import { type ClientWorkScheduler, runInSlices, type Steps } from '../runtime/index.js';
 
 // The preconditions of fsck's repairs: -move, -delete and -salvage (docs/explanation/deletions.md).
 
@@ -16,7 +18,11 @@ export interface FsckRepairDeps {
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly knownStorages: KnownStorages;
+  readonly scheduler: ClientWorkScheduler;
 }
+
+/** The steps of a check. The result is its refusal, if any. */
+type Check = Steps<Failure | undefined>;
 
 /** The maximum number of datanodes that a refusal names. */
 const MAX_NAMED = 10;
@@ -39,19 +45,39 @@ const OBSTACLES: Readonly<Record<Exclude<StorageReportState, 'reported'>, readon
   ],
 };
 
+/** Runs one of these checks in time slices, and calls `done` while its result still holds. */
+export function runRepairCheck(
+  { scheduler }: FsckRepairDeps,
+  check: Check,
+  user: string,
+  done: (refusal: Failure | undefined) => void,
+): void {
+  runInSlices(scheduler, check, done, done, user);
+}
+
 /** Refuses with IOException unless this node leads, and every storage that may hold replicas has reported them. */
-export function checkAllStoragesReported({ blocks, knownStorages }: FsckRepairDeps): Failure | undefined {
+export function* checkAllStoragesReported({ blocks, knownStorages }: FsckRepairDeps): Check {
+  const { changeCount } = blocks.evidence;
+  const blocking = new Map(Object.keys(OBSTACLES).map((state) => [state, new Set<string>()]));
+  const classify = ({ storageId, hostName, xferPort }: KnownStorage): void =>
+    void blocking.get(blocks.evidence.stateOf(storageId))?.add(`${hostName}:${xferPort}`);
+  const rowByDatanode = new Map<string, KnownStorage>();
+  yield* knownStorages.visitAll((row) => {
+    classify(row);
+    rowByDatanode.set(row.datanodeUuid, row);
+  });
+  // A datanode may have stopped responding since its storages were visited.
+  for (const row of rowByDatanode.values()) classify(row);
   if (blocks.safeMode.on)
     return refusal('The cluster is in safe mode. Start all datanodes, and then run "rfs dfsadmin -safemode leave"');
   if (blocks.suspendsDeletions) return refusal('The namenodes disagree about the namespace. See "rfs haadmin -status"');
-  const blocking = knownStorages.all().filter(({ storageId }) => blocks.evidence.stateOf(storageId) !== 'reported');
   for (const [state, [cause, next]] of Object.entries(OBSTACLES)) {
-    const rows = blocking.filter(({ storageId }) => blocks.evidence.stateOf(storageId) === state);
-    const names = [...new Set(rows.map(({ hostName, xferPort }) => `${hostName}:${xferPort}`))].sort();
+    const names = [...(blocking.get(state) ?? [])].sort();
     if (names.length === 0) continue;
     const more = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '';
     return refusal(`These datanodes ${cause}: ${names.slice(0, MAX_NAMED).join(', ')}${more}. ${next}`);
   }
+  if (blocks.evidence.changeCount !== changeCount) return refusal('A disk has changed during the check. Try again');
   if (blocks.knowsAllMissingBlocks && blocks.datanodes.haveReported()) return undefined;
   return refusal('The active namenode has not checked all blocks yet. Try again');
 }
@@ -60,15 +86,15 @@ export function checkAllStoragesReported({ blocks, knownStorages }: FsckRepairDe
  * Refuses with IOException unless the list of missing blocks is complete. A namenode that replays its log after a power loss
  * briefly awaits the replicas of the last blocks.
  */
-export function checkAllLossesKnown(deps: FsckRepairDeps): Failure | undefined {
-  const unreported = checkAllStoragesReported(deps);
+export function* checkAllLossesKnown(deps: FsckRepairDeps): Check {
+  const unreported = yield* checkAllStoragesReported(deps);
   if (unreported !== undefined || !deps.blocks.awaitsFirstReplicas) return unreported;
   return refusal('The replicas of some new blocks have not been reported yet. Try again');
 }
 
 /** Refuses with IOException unless the block map has every replica of these blocks. */
-export function checkAllReplicasReported(deps: FsckRepairDeps, { blocks }: FileBlocks): Failure | undefined {
-  const unreported = checkAllStoragesReported(deps);
+export function* checkAllReplicasReported(deps: FsckRepairDeps, { blocks }: FileBlocks): Check {
+  const unreported = yield* checkAllStoragesReported(deps);
   if (unreported !== undefined) return unreported;
   for (const { id } of blocks) {
     const uncertainty = deps.blocks.evidence.doubtAbout(id);
@@ -82,18 +108,18 @@ export function checkAllReplicasReported(deps: FsckRepairDeps, { blocks }: FileB
  * damaged, and directs its replicas to the replica trash.
  * @param version the content version that the command requires
  */
-export function beginFsckRepair(
+export function* beginFsckRepair(
   deps: FsckRepairDeps,
   caller: Caller,
   path: string,
   version: string | undefined,
-): Failure | undefined {
+): Check {
   if (version === undefined) return failure('IllegalArgumentException', `The repair of ${path} has no content version`);
   const { machine, blocks } = deps;
   const found = getFileBlocks(machine.tree, caller, path, 0, Number.MAX_SAFE_INTEGER, version);
   // If the file has changed or is gone, the command is refused, or the retry cache has its result.
   if (isFailure(found)) return found.code === 'AccessControlException' ? found : undefined;
-  const unknown = checkAllReplicasReported(deps, found);
+  const unknown = yield* checkAllReplicasReported(deps, found);
   if (unknown !== undefined) return unknown;
   if (!found.underConstruction && found.blocks.every(({ id }) => blocks.evidence.isIntact(id)))
     return refusal('The file is no longer known to be damaged');

@@ -39,6 +39,7 @@ export {
   checkAllReplicasReported,
   checkAllStoragesReported,
   type FsckRepairDeps,
+  runRepairCheck,
 } from './fsck-repair-checks.js';
 export { callInternally, type InternalClient, internalCallContext } from './internal-call.js';
 export { LeaseManager, NAMENODE_LEASE_HOLDER } from './leases/lease-manager.js';

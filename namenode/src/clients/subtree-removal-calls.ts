@@ -11,7 +11,7 @@ import {
 } from '../namespace/index.js';
 import { type ClientScanScheduler, CommandReplySink, SCAN_ENTRIES_PER_STEP } from '../runtime/index.js';
 import type { CallDeclarations } from './call-declaration.js';
-import { beginFsckRepair, type FsckRepairDeps } from './fsck-repair-checks.js';
+import { beginFsckRepair, type FsckRepairDeps, runRepairCheck } from './fsck-repair-checks.js';
 import { booleanResponse, emptyResponse, type MutatingCallDeps } from './single-command-call.js';
 
 export interface SubtreeRemovalDeps extends MutatingCallDeps {
@@ -46,12 +46,20 @@ export const subtreeRemovalCalls = {
           new CommandReplySink(sink, booleanResponse),
         );
       };
-      const refusal =
-        deps.checkStartup(() => `Cannot delete ${src}`, { context, kind: CommandKind.DELETE }) ??
-        (request.rfsIsRepair ? beginFsckRepair(deps, caller, src, request.rfsIfUnchanged?.version) : undefined);
-      if (refusal !== undefined) sink.fail(refusal);
-      else if (recursive) checkRemovalPermission(deps, caller, src, propose, (denied) => sink.fail(denied));
-      else propose();
+      const proceed = (refusal: Failure | undefined): void => {
+        if (refusal !== undefined) sink.fail(refusal);
+        else if (recursive) checkRemovalPermission(deps, caller, src, propose, (denied) => sink.fail(denied));
+        else propose();
+      };
+      const refusal = deps.checkStartup(() => `Cannot delete ${src}`, { context, kind: CommandKind.DELETE });
+      if (refusal !== undefined || !request.rfsIsRepair) proceed(refusal);
+      else
+        runRepairCheck(
+          deps,
+          beginFsckRepair(deps, caller, src, request.rfsIfUnchanged?.version),
+          context.user,
+          proceed,
+        );
     },
   },
   /** A move to the trash needs the same permissions as a delete (HDFS-8312). */

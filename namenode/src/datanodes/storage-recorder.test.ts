@@ -58,7 +58,7 @@ test('a storage is recorded after it was added, removed from the table, or given
   for (const change of [{ removedIds: [row.storageId] }, { added: [{ ...row, datanodeUuid: 'other' }] }]) {
     update(change);
     settle();
-    assert.deepEqual(knownStorages.all(), [row]);
+    assert.deepEqual(knownStorages.after('', 2), [row]);
   }
   cluster.moreStorages.set(0, ['DS-new']);
   cluster.heartbeat(0);

@@ -7,6 +7,7 @@ import { readRow } from './tokens/delegation-tokens.js';
 /** The table is always in memory. The limit must exceed that of the block map: see KnownStorageRecorder. */
 export const MAX_KNOWN_STORAGES = 1 << 21;
 
+const ROWS_PER_PAGE = 500;
 const COUNTERS_KEY = keyOf('');
 
 /**
@@ -15,7 +16,7 @@ const COUNTERS_KEY = keyOf('');
  */
 export class KnownStorages {
   private readonly tree: { readonly store: StoreReader };
-  private cached = { updateCount: 0, rows: [] as KnownStorage[] };
+  private cached = { updateCount: 0, pages: [] as KnownStorage[][] };
 
   constructor(tree: { readonly store: StoreReader }) {
     this.tree = tree;
@@ -34,12 +35,18 @@ export class KnownStorages {
     return readRow(this.tree.store, keyOf(storageId), KnownStorage);
   }
 
-  /** All storages, sorted by id. */
-  all(): readonly KnownStorage[] {
+  /** Visits the storages in the order of their ids, and yields between pages. A storage that is added meanwhile may be missed. */
+  *visitAll(visit: (row: KnownStorage) => void): Generator<void, void, void> {
     const { updateCount } = countersIn(this.tree.store);
-    if (updateCount !== this.cached.updateCount)
-      this.cached = { updateCount, rows: this.after('', Number.POSITIVE_INFINITY) };
-    return this.cached.rows;
+    if (updateCount !== this.cached.updateCount) this.cached = { updateCount, pages: [] };
+    const { pages } = this.cached;
+    for (let at = 0; ; at++) {
+      const page = pages[at] ?? this.after(pages[at - 1]?.at(-1)?.storageId ?? '', ROWS_PER_PAGE);
+      pages[at] = page;
+      for (const row of page) visit(row);
+      if (page.length < ROWS_PER_PAGE) return;
+      yield;
+    }
   }
 
   /** Up to `limit` storages whose ids follow `storageId`, sorted by id. */

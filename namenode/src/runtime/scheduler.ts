@@ -27,6 +27,28 @@ const MAX_WAITING = 10_000;
 /** The scheduler interface for call handlers. It exposes only `addForClient`, which isolates errors. */
 export type ClientWorkScheduler = Pick<CooperativeScheduler, 'addForClient' | 'length'>;
 
+/** Long work as a generator. Each `yield` ends a step of about a millisecond. */
+export type Steps<T> = Generator<void, T, void>;
+
+/**
+ * Runs the first step at once, and any others in time slices. `done` gets the result before anything else can run.
+ * See `addForClient` for `refuse` and `user`.
+ */
+export function runInSlices<T>(
+  scheduler: ClientWorkScheduler,
+  steps: Steps<T>,
+  done: (result: T) => void,
+  refuse: (refusal: Failure) => void,
+  user?: string,
+): void {
+  const step = (): boolean => {
+    const next = steps.next();
+    if (next.done) done(next.value);
+    return next.done === true;
+  };
+  if (!step()) scheduler.addForClient({ step }, refuse, user);
+}
+
 /**
  * Runs long work (full block reports, rebuilding the block map, fsck) one after another. This is cooperative
  * scheduling: it uses a few ms in each iteration of the event loop, so that calls are served in between.

@@ -1,11 +1,9 @@
 import type { Clock } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import type { AuditLog, ClientCallConfig, FsckRepairDeps } from '../../clients/index.js';
-import type { ClientWorkScheduler } from '../../runtime/index.js';
 
 /** The dependencies of fsck. */
 export interface FsckDeps extends FsckRepairDeps {
-  readonly scheduler: ClientWorkScheduler;
   readonly clock: Clock;
   readonly config: Pick<ClientCallConfig, 'corruptFilesLimit'>;
   readonly audit?: AuditLog | undefined;

@@ -2,7 +2,7 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import { formatLostFoundPlan, type LostFoundPlan, type LostFoundRequest } from '@rfs/client/repair';
 import { failure } from '@rfs/protocol/exceptions';
 import type { CallContext, ClientService } from '@rfs/protocol/service';
-import { checkAllReplicasReported } from '../../clients/index.js';
+import { checkAllReplicasReported, runRepairCheck } from '../../clients/index.js';
 import type { FileBlocks } from '../../namespace/index.js';
 import type { FsckDeps } from './deps.js';
 import type { FsckOptions } from './options.js';
@@ -57,17 +57,19 @@ export function moveOrDeleteCorruptFile(
       if (move) text += `\n${path} ${dryRun ? 'would be' : 'was'} moved: ${formatLostFoundPlan(remains)}\n`;
       removeFile();
     });
-  // A replica may count as corrupt only because a client said so. Only a read proves that its bytes are lost.
-  const lacksReplicas = found.blocks.some(
-    ({ id, lengthBytes }) => lengthBytes > 0 && deps.blocks.locations(id, undefined, 'repair')?.storages.length === 0,
-  );
-  const refusal = found.underConstruction
-    ? failure('IOException', 'It is open. If its writer is gone, run "rfs debug recoverLease -path PATH"')
-    : checkAllReplicasReported(deps, found);
-  if (refusal !== undefined) fail(refusal);
-  else
-    service.call('rfsCheckStorageReports', {}, context, {
-      reply: lacksReplicas && !move ? removeFile : readFile,
-      fail,
-    });
+  const proceed = (refusal: Failure | undefined): void => {
+    // A replica may count as corrupt only because a client said so. Only a read proves that its bytes are lost.
+    const lacksReplicas = found.blocks.some(
+      ({ id, lengthBytes }) => lengthBytes > 0 && deps.blocks.locations(id, undefined, 'repair')?.storages.length === 0,
+    );
+    if (refusal !== undefined) fail(refusal);
+    else
+      service.call('rfsCheckStorageReports', {}, context, {
+        reply: lacksReplicas && !move ? removeFile : readFile,
+        fail,
+      });
+  };
+  if (found.underConstruction)
+    fail(failure('IOException', 'It is open. If its writer is gone, run "rfs debug recoverLease -path PATH"'));
+  else runRepairCheck(deps, checkAllReplicasReported(deps, found), context.user, proceed);
 }

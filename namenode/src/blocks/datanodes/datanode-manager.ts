@@ -311,11 +311,9 @@ export class DatanodeManager {
 
   /** True when each live datanode has sent a full report, verified or not, of each storage since it registered. */
   haveReported(): boolean {
-    for (const { alive, heartbeatSinceRegistration, storages } of this.byUuid.values()) {
-      if (!alive) continue;
-      if (!heartbeatSinceRegistration) return false;
-      for (const { health, trust } of storages) if (health !== 'FAILED' && trust === 'awaited') return false;
-    }
+    if (this.deps.table.awaitedCount > 0) return false;
+    for (const { alive, heartbeatSinceRegistration } of this.byUuid.values())
+      if (alive && !heartbeatSinceRegistration) return false;
     return true;
   }
 

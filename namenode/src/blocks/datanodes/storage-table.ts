@@ -18,6 +18,7 @@ export const MAINTENANCE_MASK = ENTERING_MAINTENANCE_BIT | IN_MAINTENANCE_BIT;
 export const STORAGE_SERVICE_STATE_MASK =
   STORAGE_ALIVE_BIT | DECOMMISSIONING_BIT | DECOMMISSIONED_BIT | MAINTENANCE_MASK;
 export const STORAGE_STALE_BIT = 32;
+const AWAITED_BIT = 64;
 
 /** The storages by index, with the attributes that hot loops need. */
 export class StorageTable {
@@ -26,6 +27,10 @@ export class StorageTable {
   readonly owners: number[] = [];
   /** How often a full report has confirmed the contents of a stale storage. */
   confirmedCount = 0;
+  /** How often the bits of a storage have changed. */
+  changeCount = 0;
+  /** The number of live storages that have sent no full report since their datanode registered. */
+  awaitedCount = 0;
   private readonly storages: (DatanodeStorageInfo | undefined)[] = [];
   private readonly byId = new Map<string, DatanodeStorageInfo>();
   private readonly free: number[] = [];
@@ -57,7 +62,7 @@ export class StorageTable {
     if (storage !== undefined) this.byId.delete(storage.id);
     this.storages[index] = undefined;
     this.owners[index] = -1;
-    this.bits[index] = 0;
+    this.setBits(index, 0);
   }
 
   release(index: number): void {
@@ -88,14 +93,21 @@ export class StorageTable {
   refresh(storage: DatanodeStorageInfo): void {
     if (!storage.contentsStale && ((this.bits[storage.index] as number) & STORAGE_STALE_BIT) !== 0)
       this.confirmedCount++;
-    this.bits[storage.index] = bitsOf(storage, storage.datanode);
+    this.setBits(storage.index, bitsOf(storage, storage.datanode));
+  }
+
+  private setBits(index: number, bits: number): void {
+    const before = this.bits[index] as number;
+    if (bits !== before) this.changeCount++;
+    this.awaitedCount += ((bits & AWAITED_BIT) - (before & AWAITED_BIT)) / AWAITED_BIT;
+    this.bits[index] = bits;
   }
 }
 
 function bitsOf(storage: DatanodeStorageInfo, datanode: Datanode): number {
   let bits = storage.contentsStale ? STORAGE_STALE_BIT : 0;
   if (storage.health === 'FAILED' || (!datanode.alive && !datanode.underMaintenance)) return bits;
-  if (datanode.alive) bits |= STORAGE_ALIVE_BIT;
+  if (datanode.alive) bits |= STORAGE_ALIVE_BIT | (storage.trust === 'awaited' ? AWAITED_BIT : 0);
   switch (datanode.adminState) {
     case 'NORMAL':
       return bits;

@@ -47,6 +47,11 @@ export class BlockLossEvidence {
     this.deps = deps;
   }
 
+  /** While this number is unchanged, only the state of its datanode can change the state of a `reported` storage. */
+  get changeCount(): number {
+    return this.deps.map.table.changeCount;
+  }
+
   /** False for a storage in the state `unavailable`. */
   isAvailable({ health, datanode }: DatanodeStorageInfo): boolean {
     const { status, config, liveness } = this.deps;

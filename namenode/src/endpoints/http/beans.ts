@@ -33,7 +33,7 @@ export const namenodeBeans = (
   bean('NameNodeInfo', FS_NAMESYSTEM, nameNodeInfo),
   bean('FSNamesystem', 'FSNamesystem', fsNamesystem),
   bean('FSNamesystemState', FS_NAMESYSTEM, async (from) => ({
-    ...fsNamesystemState(from),
+    ...(await fsNamesystemState(from)),
     ...(readTopReport && { TopUserOpCounts: await topUserOpCounts(readTopReport, nowMs) }),
   })),
   bean('ReplicatedBlocksState', FS_NAMESYSTEM, replicatedBlocksState),
@@ -98,10 +98,10 @@ async function nameNodeInfo(from: NamenodeStatusSnapshot): Promise<JmxObject> {
     TotalBlocks: stats.blocks,
     NumberOfMissingBlocks: stats.missingBlocks,
     NumberOfMissingBlocksWithReplicationFactorOne: stats.missingBlocksReplicationOne,
-    LiveNodes: liveNodesJmxAttribute(datanodes),
-    DeadNodes: deadNodesJmxAttribute(datanodes),
-    DecomNodes: decomNodesJmxAttribute(datanodes),
-    EnteringMaintenanceNodes: enteringMaintenanceJmxAttribute(datanodes),
+    LiveNodes: await liveNodesJmxAttribute(datanodes),
+    DeadNodes: await deadNodesJmxAttribute(datanodes),
+    DecomNodes: await decomNodesJmxAttribute(datanodes),
+    EnteringMaintenanceNodes: await enteringMaintenanceJmxAttribute(datanodes),
     JournalTransactionInfo: compactJson({
       LastAppliedOrWrittenTxId: String(from.appliedIndex),
       MostRecentCheckpointTxId: String(from.journal.storedIndex),
@@ -120,9 +120,9 @@ async function nameNodeInfo(from: NamenodeStatusSnapshot): Promise<JmxObject> {
   };
 }
 
-function fsNamesystem(from: NamenodeStatusSnapshot): JmxObject {
+async function fsNamesystem(from: NamenodeStatusSnapshot): Promise<JmxObject> {
   const { stats } = from;
-  const counts = countDatanodes(from.datanodes);
+  const counts = await countDatanodes(from.datanodes);
   const wholeGib = (bytes: number) => javaFloat(Math.round(bytes / GIB));
   return {
     'tag.Context': 'dfs',
@@ -171,9 +171,9 @@ function fsNamesystem(from: NamenodeStatusSnapshot): JmxObject {
   };
 }
 
-function fsNamesystemState(from: NamenodeStatusSnapshot): JmxObject {
+async function fsNamesystemState(from: NamenodeStatusSnapshot): Promise<JmxObject> {
   const { stats } = from;
-  const counts = countDatanodes(from.datanodes);
+  const counts = await countDatanodes(from.datanodes);
   return {
     CapacityTotal: stats.capacityBytes,
     CapacityUsed: stats.usedBytes,

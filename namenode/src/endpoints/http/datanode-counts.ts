@@ -1,10 +1,11 @@
 import type { JmxObject } from '@rfs/base/jmx';
+import { mapInSlices } from './in-slices.js';
 import type { DatanodeStatusSnapshot } from './namenode-view.js';
 
 /** The numbers of datanodes and volumes by condition. Several beans contain them. */
-export type DatanodeCounts = Readonly<ReturnType<typeof countDatanodes>>;
+export type DatanodeCounts = Readonly<Awaited<ReturnType<typeof countDatanodes>>>;
 
-export function countDatanodes(datanodes: readonly DatanodeStatusSnapshot[]) {
+export async function countDatanodes(datanodes: readonly DatanodeStatusSnapshot[]) {
   const live = datanodes.filter((node) => node.alive);
   const dead = datanodes.filter((node) => !node.alive);
   const among = (nodes: readonly DatanodeStatusSnapshot[], state: DatanodeStatusSnapshot['adminState']): number =>
@@ -20,7 +21,7 @@ export function countDatanodes(datanodes: readonly DatanodeStatusSnapshot[]) {
     maintenanceDead: among(dead, 'IN_MAINTENANCE'),
     enteringMaintenance: among(live, 'ENTERING_MAINTENANCE'),
     stale: live.filter((node) => node.stale).length,
-    staleStorages: live.reduce((sum, node) => sum + node.staleStorages, 0),
+    staleStorages: (await mapInSlices(live, (node) => node.staleStorages)).reduce((sum, count) => sum + count, 0),
     failedVolumes: live.reduce((sum, node) => sum + node.failedVolumes, 0),
     lostBytes: live.reduce((sum, { failures }) => sum + (failures?.lostBytes ?? 0), 0),
   };

@@ -1,6 +1,7 @@
 import { javaDouble, javaFloat } from '@rfs/base/java-text';
 import { compactJson, type JmxObject, type JmxValue } from '@rfs/base/jmx';
 import type { AdminState, VolumeFailures } from '../../blocks/index.js';
+import { mapInSlices } from './in-slices.js';
 import type { DatanodeStatusSnapshot } from './namenode-view.js';
 import { percentUsed, standardDeviation } from './percents.js';
 
@@ -14,7 +15,7 @@ export const adminStateNames: Record<AdminState, string> = {
 };
 
 /** The bean's LiveNodes. */
-export function liveNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
+export function liveNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): Promise<string> {
   return table(
     datanodes.filter((node) => node.alive),
     (node) => ({
@@ -64,7 +65,7 @@ function failedVolumes({ directories, lastMs, lostBytes }: VolumeFailures): JmxO
 }
 
 /** The bean's DeadNodes. */
-export function deadNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
+export function deadNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): Promise<string> {
   return table(
     datanodes.filter((node) => !node.alive),
     (node) => ({
@@ -78,7 +79,7 @@ export function deadNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot
 }
 
 /** The bean's DecomNodes: the datanodes that are being decommissioned, and their progress. */
-export function decomNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
+export function decomNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): Promise<string> {
   return table(
     datanodes.filter((node) => node.alive && node.adminState === 'DECOMMISSION_INPROGRESS'),
     (node) => ({
@@ -93,7 +94,7 @@ export function decomNodesJmxAttribute(datanodes: readonly DatanodeStatusSnapsho
 }
 
 /** The bean's EnteringMaintenanceNodes: the datanodes that are entering maintenance, and their progress. */
-export function enteringMaintenanceJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): string {
+export function enteringMaintenanceJmxAttribute(datanodes: readonly DatanodeStatusSnapshot[]): Promise<string> {
   return table(
     datanodes.filter((node) => node.alive && node.adminState === 'ENTERING_MAINTENANCE'),
     (node) => ({
@@ -132,6 +133,18 @@ export function distinctVersionsJmxAttribute(datanodes: readonly DatanodeStatusS
   return [...counts].map(([key, value]) => ({ key, value }));
 }
 
-function table(datanodes: readonly DatanodeStatusSnapshot[], row: (node: DatanodeStatusSnapshot) => JmxObject): string {
-  return compactJson(Object.fromEntries(datanodes.map((node) => [`${node.hostName}:${node.xferPort}`, row(node)])));
+async function table(
+  datanodes: readonly DatanodeStatusSnapshot[],
+  row: (node: DatanodeStatusSnapshot) => JmxObject,
+): Promise<string> {
+  const byName = new Map(datanodes.map((node) => [nameOf(node), node]));
+  const fields = await mapInSlices(
+    [...byName.values()],
+    (node) => `${compactJson(nameOf(node))}:${compactJson(row(node))}`,
+  );
+  return `{${fields.join(',')}}`;
+}
+
+function nameOf({ hostName, xferPort }: DatanodeStatusSnapshot): string {
+  return `${hostName}:${xferPort}`;
 }

@@ -1,5 +1,4 @@
 import { isFailure, orThrow } from '@rfs/base/failure';
-import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import type { ClientMethod, RequestOf, ResponseOf } from '@rfs/protocol/service';
 import { settleAllTasks, type Task } from '../../runtime/index.js';
 import {
@@ -47,19 +46,12 @@ export function* federatedDatanodeReport(
   request: RequestOf<'getDatanodeReport'>,
 ): Task<ResponseOf<'getDatanodeReport'>> {
   const responses = yield* callAvailableNameservices(scatter, 'getDatanodeReport', request);
-  return { di: responses[0].di.map(withAllBlocks(responses.flatMap(({ di }) => di))) };
-}
-
-/** See `federatedDatanodeReport`. */
-export function* federatedStorageReport(
-  scatter: ScatterGatherContext,
-  request: RequestOf<'getDatanodeStorageReport'>,
-): Task<ResponseOf<'getDatanodeStorageReport'>> {
-  const responses = yield* callAvailableNameservices(scatter, 'getDatanodeStorageReport', request);
-  const all = responses.flatMap(({ datanodeStorageReports }) => datanodeStorageReports);
-  const complete = withAllBlocks(all.map(({ datanodeInfo }) => datanodeInfo));
-  const own = responses[0].datanodeStorageReports;
-  return { datanodeStorageReports: own.map((report) => ({ ...report, datanodeInfo: complete(report.datanodeInfo) })) };
+  const counts = new Map<string, number>();
+  for (const { id, numBlocks = 0 } of responses.flatMap(({ di }) => di))
+    counts.set(id.datanodeUuid, (counts.get(id.datanodeUuid) ?? 0) + numBlocks);
+  return {
+    di: responses[0].di.map((each) => ({ ...each, numBlocks: counts.get(each.id.datanodeUuid), encoded: undefined })),
+  };
 }
 
 /**
@@ -83,11 +75,4 @@ function added<Counts extends object>(responses: readonly Counts[]): Counts {
   return Object.fromEntries(
     fields.map((field) => [field, sumResponseField<string>(responses as never, field)]),
   ) as Counts;
-}
-
-function withAllBlocks(views: readonly DatanodeInfoProto[]): (datanode: DatanodeInfoProto) => DatanodeInfoProto {
-  const counts = new Map<string, number>();
-  for (const { id, numBlocks = 0 } of views)
-    counts.set(id.datanodeUuid, (counts.get(id.datanodeUuid) ?? 0) + numBlocks);
-  return (datanode) => ({ ...datanode, numBlocks: counts.get(datanode.id.datanodeUuid) });
 }

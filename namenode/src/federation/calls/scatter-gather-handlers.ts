@@ -9,7 +9,7 @@ import {
   inotifyIfSingleNameservice,
   runOnAllNameservices,
 } from './admin-calls.js';
-import { federatedBlockStats, federatedDatanodeReport, federatedFsStats, federatedStorageReport } from './datanodes.js';
+import { federatedBlockStats, federatedDatanodeReport, federatedFsStats } from './datanodes.js';
 import { federatedFindDeleted, federatedListDeleted, federatedPurgeDeleted } from './deleted-entries.js';
 import {
   federatedContentSummary,
@@ -75,7 +75,6 @@ const OF_FILESYSTEM: {
   getFsReplicatedBlockStats: (scatter, request) => federatedBlockStats(scatter, 'getFsReplicatedBlockStats', request),
   getFsECBlockGroupStats: (scatter, request) => federatedBlockStats(scatter, 'getFsECBlockGroupStats', request),
   getDatanodeReport: federatedDatanodeReport,
-  getDatanodeStorageReport: federatedStorageReport,
   setSafeMode: federatedSafeMode,
   saveNamespace: (scatter, request) => runOnAllNameservices(scatter, 'saveNamespace', request),
   metaSave: (scatter, request) => runOnAllNameservices(scatter, 'metaSave', request),

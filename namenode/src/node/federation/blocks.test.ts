@@ -25,7 +25,10 @@ test('readers and writers find the replicas at once after a move between nameser
     for (const { blocks } of group.nodes)
       assert.deepEqual([blocks.blockCount, blocks.locations(id, undefined)?.storages.length], [1, 1]);
   }
-  assert.equal(cluster.must('getDatanodeReport', { type: 1 }).di[0]?.numBlocks, 2);
+  for (const _ of ['first', 'cached']) {
+    const [{ numBlocks, encoded } = {}] = cluster.must('getDatanodeReport', { type: 1 }).di;
+    assert.deepEqual([numBlocks, encoded], [2, undefined]);
+  }
   for (const src of ['/closed', '/d']) cluster.must('delete', { src, recursive: true });
   cluster.until(() => cluster.datanode.replicas.size === 0);
 });

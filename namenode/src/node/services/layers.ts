@@ -161,7 +161,7 @@ export function createRuntimeLayer(deps: LayerDeps<'log' | 'defer' | 'logger' | 
 /** The dependencies and the in-memory state of the handlers in `clients`. */
 export interface ClientLayer
   extends Pick<ServiceDeps, 'machine' | 'blocks' | 'clock' | 'config' | 'random' | 'shortName'>,
-    Pick<RuntimeLayer, 'proposer' | 'scans' | 'wakeBlocks'> {
+    Pick<RuntimeLayer, 'proposer' | 'scheduler' | 'scans' | 'wakeBlocks'> {
   readonly onMainThread: () => ClientLayer;
   readonly replicas: ReplicaLocator;
   readonly blockIds: NextBlockIdPredictor;
@@ -197,7 +197,7 @@ export function createClientLayer(
     | 'keyProvider'
     | 'secret'
   >,
-  { proposer, scans, wakeBlocks }: Pick<RuntimeLayer, 'proposer' | 'scans' | 'wakeBlocks'>,
+  { proposer, scheduler, scans, wakeBlocks }: Pick<RuntimeLayer, 'proposer' | 'scheduler' | 'scans' | 'wakeBlocks'>,
   service: () => ClientService,
 ): ClientLayer {
   const { machine, blocks, clock, config, defer, logger, random, callers, shortName } = deps;
@@ -214,6 +214,7 @@ export function createClientLayer(
     random,
     shortName,
     proposer,
+    scheduler,
     scans,
     wakeBlocks,
     blockIds: new NextBlockIdPredictor(machine),

@@ -108,7 +108,7 @@ export function neverFinalizeReplicaBug({ running }: SimMember): void {
 /** Expects only the storages that are in the block map, as HDFS does. */
 export function forgetAbsentStoragesBug({ running }: SimMember): void {
   const knownStorages = running?.server?.services.clients.knownStorages;
-  if (knownStorages !== undefined) knownStorages.all = () => [];
+  if (knownStorages !== undefined) knownStorages.visitAll = function* () {};
 }
 
 /** A follower ignores the reports of deleted replicas. */

@@ -171,7 +171,8 @@ export class BlockChecker {
 
   /** While a leader would let fsck discard a block, every datanode with a right replica must be live there. */
   private checkLossEvidence({ name, blocks, services }: SimNamenodeServices): void {
-    if (!catchStoreCorruption(() => checkAllStoragesReported(services.clients) === undefined)) return;
+    const check = catchStoreCorruption(() => checkAllStoragesReported(services.clients).next());
+    if (check?.done !== true || check.value !== undefined) return;
     for (const node of this.world.datanodes) {
       const { datanodeUuid } = node.id;
       if (blocks.datanodes.get(datanodeUuid)?.alive === true) continue;
