@@ -20,6 +20,7 @@ export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcDeps): v
           replicaFound: true,
           state: replicaStateToProto(found.originalState),
           block: { blockId: found.blockId, genStamp: found.generationStamp, numBytes: found.lengthBytes },
+          rfsIntactBytes: found.intactBytes,
         };
       }),
     updateReplicaUnderRecovery: (call, { block, recoveryId, newLength, newBlockId = 0 }) =>

@@ -29,12 +29,16 @@ export interface RecoveryPlan<T> {
  * - If none was being written, the replicas from before a restart count too. A power loss or a failed file system may have
  *   cut any of them, also a finalized one, so the longest decides. (HDFS truncates them to the shortest, and so loses data that others
  *   still have.)
+ * - Of a torn replica, only the intact prefix counts. But if no replica has the bytes that the namenode has recorded, the
+ *   damage is kept, so that readers get an error instead of a file that has become shorter.
  * @param truncateTo the new length if a client truncates the block. Some replicas may already have been cut by an earlier
  * attempt and others not. All of them take part. (HDFS can never recover such a block.)
+ * @param recordedBytes the block's length in the namespace
  */
 export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
   candidates: readonly T[],
   truncateTo?: number,
+  recordedBytes = 0,
 ): RecoveryPlan<T> {
   const inState = (state: ReplicaRecoveryInfo['originalState']) =>
     candidates.filter(({ info }) => info.originalState === state);
@@ -44,13 +48,16 @@ export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
     written.some(({ info }) => info.generationStamp === generationStamp && info.lengthBytes > lengthBytes);
   const finalized = inState('FINALIZED').filter((each) => !isCut(each));
   const eligible = [...finalized, ...(written.length > 0 ? written : left)];
-  const lengthsOf = (some: readonly T[]) => some.map(({ info }) => info.lengthBytes);
+  const intactBytesOf = ({ info }: T): number => info.intactBytes ?? info.lengthBytes;
+  const dropsDamage = eligible.some((each) => intactBytesOf(each) >= Math.max(1, truncateTo ?? recordedBytes));
+  const lengthOf = (each: T): number => (dropsDamage ? intactBytesOf(each) : each.info.lengthBytes);
+  const lengthsOf = (some: readonly T[]) => some.map(lengthOf);
   const agreedBytes = () => {
     if (written.length === 0) return maxOf(lengthsOf(eligible));
     return finalized.length > 0 ? maxOf(lengthsOf(finalized)) : minOf(lengthsOf(written));
   };
   const lengthBytes = truncateTo ?? agreedBytes();
-  return { participants: eligible.filter(({ info }) => info.lengthBytes >= lengthBytes), lengthBytes };
+  return { participants: eligible.filter((each) => lengthOf(each) >= lengthBytes), lengthBytes };
 }
 
 /**
@@ -133,7 +140,7 @@ async function synchronize(
     await options.commit({ ...result, newLength: 0, deleteBlock: true, rfsIsConclusive: isNothingAcknowledged });
     return;
   }
-  const agreement = planRecovery(candidates, command.truncateBlock?.numBytes);
+  const agreement = planRecovery(candidates, command.truncateBlock?.numBytes, block.lengthBytes);
   const newBlockId = (command.truncateBlock?.blockId ?? block.blockId) as BlockId;
   const newLength = agreement.lengthBytes;
   for (const { id, peer, info } of agreement.participants) {

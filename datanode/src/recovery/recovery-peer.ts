@@ -84,7 +84,7 @@ export class RemoteRecoveryPeer implements RecoveryPeer {
   }
 
   async init(command: RecoveringBlockProto): Promise<ReplicaRecoveryInfo | null> {
-    const { replicaFound, state, block } = await this.call('initReplicaRecovery', { block: command });
+    const { replicaFound, state, block, rfsIntactBytes } = await this.call('initReplicaRecovery', { block: command });
     if (!replicaFound || block === undefined) return null;
     const originalState = state === undefined ? undefined : ORIGINAL_STATES[state];
     if (originalState === undefined) throw new Error(`a replica in state ${state} cannot be recovered`);
@@ -93,6 +93,7 @@ export class RemoteRecoveryPeer implements RecoveryPeer {
       generationStamp: block.genStamp as GenerationStamp,
       lengthBytes: block.numBytes ?? 0,
       originalState,
+      intactBytes: rfsIntactBytes,
     };
   }
 

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import fs from 'node:fs';
 import { type TestContext, test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import type { GenerationStamp } from '@rfs/base/ids';
@@ -107,6 +108,32 @@ test('after a writer has disappeared, its replicas get the same content on all d
     assert.deepEqual([view?.state, view?.generationStamp], ['FINALIZED', 1002]);
   }
   for (const node of nodes) await node.end();
+});
+
+test('only the intact prefix of a torn replica counts, unless no replica has the recorded bytes', async (t) => {
+  const nodes = await cluster();
+  t.after(() => Promise.all(nodes.map((node) => node.end())));
+  const ids = nodes.map((node) => node.id);
+  const data = seededBytes(4000);
+  const cases = [
+    { shortBytes: 2500, recordedBytes: 0, expected: [2500, [ids[0]]] },
+    { shortBytes: 700, recordedBytes: 1024, expected: [1024, [ids[1]]] },
+    { shortBytes: 700, recordedBytes: 1025, expected: [4000, [ids[1]]] },
+  ];
+  for (const [at, { shortBytes, recordedBytes, expected }] of cases.entries()) {
+    const block = makeTestBlock(at + 1);
+    for (const [index, left] of [data.subarray(0, shortBytes), Buffer.from(data).fill(0, 1024, 2048)].entries()) {
+      const { store } = nodes[index]!.replicas;
+      await storeTestReplica(store, block, data.subarray(0, left.length));
+      const paths = await store.pathsOf(store.view(block.blockId)!);
+      fs.writeFileSync(paths.data, left);
+      fs.utimesSync(paths.data, 0, 0);
+    }
+    const recovery = command(ids, block.blockId, 1002);
+    recovery.block.b.numBytes = recordedBytes;
+    const committed = await recover(nodes[0], recovery);
+    assert.deepEqual([committed?.newLength, committed?.newTaragets], expected);
+  }
 });
 
 test('datanodes that do not respond or do not have the block are left out', async () => {

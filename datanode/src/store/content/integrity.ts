@@ -28,20 +28,35 @@ const SECTOR_BYTES = 512;
  * @param suspect which chunks to verify. Data is written before its checksums, so after a failed write only the last
  * chunk can be incomplete. After a power loss or a failure of the file system, any page of either file can be missing.
  */
-export async function truncateToVerified(
+export function truncateToVerified(
   files: FileSystem,
   paths: ReplicaPaths,
   suspect: 'last chunk' | 'all chunks',
+): Promise<VerifiedReplicaPrefix> {
+  return verifyPrefix(files, paths, suspect === 'all chunks', 'update');
+}
+
+/** The length of the prefix of a plain replica that matches its checksums. Changes nothing. */
+export async function measureIntactPrefix(files: FileSystem, paths: ReplicaPaths): Promise<number> {
+  return (await verifyPrefix(files, paths, true, 'read')).lengthBytes;
+}
+
+/** @param mode with `update`, the files are truncated to the prefix */
+async function verifyPrefix(
+  files: FileSystem,
+  paths: ReplicaPaths,
+  verifiesAll: boolean,
+  mode: 'read' | 'update',
 ): Promise<VerifiedReplicaPrefix> {
   const dataLength = await files.sizeBytes(paths.data);
   const metaLength = await files.sizeBytes(paths.meta);
   if (dataLength === null || metaLength === null || metaLength < META_HEADER_BYTES)
     return { lengthBytes: 0, format: null };
-  const data = await files.open(paths.data, 'update');
+  const data = await files.open(paths.data, mode);
   try {
-    const meta = await files.open(paths.meta, 'update');
+    const meta = await files.open(paths.meta, mode);
     try {
-      return await cutOpen(data, dataLength, meta, metaLength, suspect === 'all chunks');
+      return await verifyOpen(data, dataLength, meta, metaLength, verifiesAll, mode === 'update');
     } finally {
       await meta.close();
     }
@@ -50,12 +65,13 @@ export async function truncateToVerified(
   }
 }
 
-async function cutOpen(
+async function verifyOpen(
   data: BlockFile,
   dataLength: number,
   meta: BlockFile,
   metaLength: number,
   verifiesAll: boolean,
+  truncates: boolean,
 ): Promise<VerifiedReplicaPrefix> {
   const format = decodeMetaHeader(await readFileRange(meta, META_HEADER_BYTES, 0));
   if (format === null) return { lengthBytes: 0, format: null };
@@ -79,11 +95,13 @@ async function cutOpen(
       const chunk = piece.subarray(bad * bytesPerChecksum, (bad + 1) * bytesPerChecksum);
       const [sum, sumAt] = [sums.readUInt32BE(bad * size), META_HEADER_BYTES + (first + bad) * size];
       let matchedBytes = longestPrefixMatchingCrc(format, chunk, sum);
-      if (matchedBytes === 0 && verifiesAll) matchedBytes = await repairTornChecksum(meta, format, chunk, sum, sumAt);
+      if (matchedBytes === 0 && verifiesAll && truncates)
+        matchedBytes = await repairTornChecksum(meta, format, chunk, sum, sumAt);
       lengthBytes += bad * bytesPerChecksum + matchedBytes;
       break;
     }
   }
+  if (!truncates) return { lengthBytes, format };
   if (lengthBytes < dataLength) await data.truncate(lengthBytes);
   const keptMeta = META_HEADER_BYTES + Math.ceil(lengthBytes / bytesPerChecksum) * size;
   if (keptMeta < metaLength) await meta.truncate(keptMeta);

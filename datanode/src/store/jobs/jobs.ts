@@ -1,4 +1,5 @@
 import { copyReplicaContent } from '../compress-dedup/data-file.js';
+import { measureIntactPrefix } from '../content/integrity.js';
 import type { FileSystem } from '../disk/file-system.js';
 import type { JobThrottle } from './job-throttle.js';
 import { areDataFilesEqual, transcodeDataFile } from './rewrite.js';
@@ -11,6 +12,7 @@ import { copyVerified, verifyReplicaFiles } from './verify.js';
 const JOBS = {
   verify: verifyReplicaFiles,
   verifyForClient: verifyReplicaFiles,
+  measureIntactPrefix,
   copyVerified,
   copyContent: copyReplicaContent,
   recode: transcodeDataFile,
@@ -28,7 +30,7 @@ export type ReplicaJobRunner = <Name extends ReplicaJobName>(
 ) => Promise<Awaited<ReturnType<Jobs[Name]>>>;
 
 /** The jobs that an append, a truncation or a recovery waits for. All others yield to clients. */
-const FOREGROUND_JOBS: readonly ReplicaJobName[] = ['copyContent', 'verifyForClient'];
+const FOREGROUND_JOBS: readonly ReplicaJobName[] = ['copyContent', 'verifyForClient', 'measureIntactPrefix'];
 
 /** Runs jobs on the thread that calls it. */
 export function createLocalJobRunner(files: FileSystem, backgroundFiles = files): ReplicaJobRunner {

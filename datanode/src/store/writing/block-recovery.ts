@@ -22,6 +22,8 @@ export interface ReplicaRecoveryInfo {
   readonly generationStamp: GenerationStamp;
   readonly lengthBytes: number;
   readonly originalState: Exclude<ReplicaState, 'RUR'>;
+  /** For a finalized replica that a power loss may have torn: the length of the prefix that matches its checksums. */
+  readonly intactBytes?: number | undefined;
 }
 
 /**
@@ -56,6 +58,9 @@ export function initReplicaRecovery(
     const open = store.openReplica(block.blockId) ?? replicaToReopen(view);
     const isDoubtful = open.contentState === 'FINALIZED' && (await mayHaveLostBytes(locked, view, block));
     if (isDoubtful && isStripedId(block.blockId)) return null;
+    // A replica is synced before it is compressed or shared.
+    const mayBeTorn = isDoubtful && !view.volume.savings.isCompressedOrShared(block.blockId);
+    const intact = mayBeTorn && { intactBytes: await store.runJob('measureIntactPrefix', await store.pathsOf(view)) };
     requireHealthyVolume(view.volume);
     if (open.state === 'RUR' && open.recoveryId >= recoveryId) {
       throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
@@ -67,6 +72,7 @@ export function initReplicaRecovery(
       generationStamp: open.generationStamp,
       lengthBytes: open.onDiskBytes,
       originalState: isDoubtful ? 'RWR' : open.contentState,
+      ...intact,
     };
   });
   return store.unlessStalled(block.blockId, reserving);

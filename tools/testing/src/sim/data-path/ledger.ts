@@ -58,7 +58,8 @@ export interface DiskReplica {
   readonly isTorn: boolean;
 }
 
-const [META_HEADER_BYTES, CHECKSUM_BYTES] = [7, 4];
+export const META_HEADER_BYTES = 7;
+const CHECKSUM_BYTES = 4;
 const META_FILE = /\/(?:rbw|finalized)\/(?:.*\/)?blk_(-?\d+)_(\d+)\.meta$/;
 
 /** The files of all clients. It compares their promises with the disks, and withdraws those that a fault has voided. */

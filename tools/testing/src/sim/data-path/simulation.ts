@@ -1,11 +1,13 @@
 import type { SimReport } from '../options.js';
 import { FIRST_CLIENT_ENDPOINT } from '../world/cluster.js';
 import { InvariantViolation } from '../world/invariant.js';
+import type { SimMember } from '../world/types.js';
 import { auditFiles } from './audit.js';
 import { type ClientCounts, DataPathClient } from './client.js';
 import { Ledger } from './ledger.js';
 import { type ClientMachine, DataPathNemesis } from './nemesis.js';
 import { type DataPathPlan, drawPlan } from './plan.js';
+import { checkRecoveriesOf } from './recovery-check.js';
 import { DataPathWorld } from './world.js';
 
 /** The leader has left its safe mode by then. */
@@ -53,6 +55,15 @@ class DataPathRun {
     this.world = world;
     this.ledger = new Ledger(world);
     this.nemesis = new DataPathNemesis(world, this.ledger, this.clients);
+    const { cluster, site } = world;
+    const { onStart } = cluster;
+    const checkRecoveries = ({ running }: SimMember): void =>
+      running && checkRecoveriesOf(running.server!, (id) => this.ledger.scanDisks()(id), site.fail);
+    cluster.members.forEach(checkRecoveries);
+    cluster.onStart = (member) => {
+      onStart?.(member);
+      checkRecoveries(member);
+    };
   }
 
   async play(): Promise<void> {

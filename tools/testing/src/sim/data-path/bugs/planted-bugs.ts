@@ -113,6 +113,11 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
       },
     ],
   },
+  'a recovery keeps a torn replica': {
+    needs: ({ faults, syncsOnClose, aims }) =>
+      !syncsOnClose && aims === 'directory' && (faults.includes('power cut') || faults.includes('lose unsynced bytes')),
+    patches: [{ module: RECOVERY, right: 'info.intactBytes ?? info.lengthBytes', wrong: 'info.lengthBytes' }],
+  },
   'a recovered replica is not synced': {
     patches: [
       {
