@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
 import { realFileSystem } from '../store/disk/node-files.fixture.js';
-import { checksumsOf, invalidateReplica } from '../store/index.js';
+import { checksumsOf, invalidateReplica, restoreReplicasFromTrash } from '../store/index.js';
 import { createTestReplica, makeTestBlock, seededBytes, TEST_CHECKSUM_FORMAT } from '../store/store.fixture.js';
 import { ReplicaReconciler } from './reconcile.js';
 import { HOUR_MS, noopLogger, ScannerFixture } from './scanner.fixture.js';
@@ -87,6 +87,26 @@ test('checksums without their data file go to the trash, unless the data is in r
   await compare(node);
   assert.deepEqual(fs.readdirSync(`${trash}/1`).sort(), ['1_1001.meta', '2_1001.meta', '3_1001.meta']);
   assert.ok(fs.existsSync(skipped.meta));
+  await node.end();
+});
+
+test('checksums in the trash are counted, and restored once their data file is back', async () => {
+  const node = await ScannerFixture.open(1);
+  await node.add([1, 2, 3]);
+  const files = [1, 2, 3].map((id) => node.paths(id).data);
+  const { trash } = node.store.volumes[0]!;
+  const away = (file: string): string => `${file}.away`;
+  for (const file of files) fs.renameSync(file, away(file));
+  await compare(node);
+  assert.deepEqual([trash.replicas, await restoreReplicasFromTrash(node.store)], [3, 0]);
+  fs.renameSync(away(files[0]!), files[0]!);
+  // A restart adopts this file without checksums.
+  await node.fixture.crash();
+  fs.renameSync(away(files[1]!), files[1]!);
+  assert.equal(await restoreReplicasFromTrash(node.store), 2);
+  const stamps = [1, 2, 3].map((id) => node.store.view(id as BlockId)?.generationStamp);
+  assert.deepEqual([stamps, node.store.volumes[0]!.trash.replicas], [[1001, 1001, undefined], 1]);
+  assert.ok(fs.existsSync(node.paths(1).meta));
   await node.end();
 });
 

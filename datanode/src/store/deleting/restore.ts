@@ -9,7 +9,7 @@ import type { TrashBatch } from './trash.js';
 /**
  * Restores the replicas in the trash of all volumes, newest first, and reports them to the namenodes. A replica stays
  * in the trash if the datanode has an equal or better replica of the block, or if its files cannot be moved. Returns
- * the number of restored replicas.
+ * the number of restored replicas. A meta file without data is restored if its data file is back in place.
  *
  * If the namenode still does not know a block, its replica is moved to the trash again.
  */
@@ -34,10 +34,12 @@ export async function restoreReplicasFromTrash(store: ReplicaStore): Promise<num
 
 async function restore(locked: LockedBlock, batch: TrashBatch, replica: StoredReplica): Promise<boolean> {
   const { store } = locked;
-  const { volume, blockId, generationStamp, isFinalized } = replica;
+  const { volume, blockId, isFinalized } = replica;
+  const lengthBytes = await volume.trash.lengthOf(batch, replica);
+  if (lengthBytes === null) return restoreMeta(locked, batch, replica);
   const present = store.view(blockId);
   if (present !== null) {
-    if (!isBetter(replica, await volume.trash.lengthOf(batch, replica), present)) return false;
+    if (!isBetter(replica, lengthBytes, present)) return false;
     const replaced = toStoredReplica(store.openReplica(blockId) ?? present);
     locked.forget(present);
     store.events.deleted(blockId, present.generationStamp, present.volume);
@@ -46,7 +48,30 @@ async function restore(locked: LockedBlock, batch: TrashBatch, replica: StoredRe
   const paths = storedReplicaPaths(replica);
   const takeOut = () => volume.trash.takeOut(batch, replica, paths);
   const isTaken = await (isFinalized ? volume.intoFinalized(blockId, takeOut) : takeOut());
-  const file = isTaken ? await inspectDataFile(store.files, paths) : null;
+  return isTaken && load(locked, replica);
+}
+
+async function restoreMeta(locked: LockedBlock, batch: TrashBatch, name: StoredReplica): Promise<boolean> {
+  const { store } = locked;
+  const { volume, blockId } = name;
+  const present = store.view(blockId);
+  // A scan may have found the data file already. Without a meta file, it has the generation stamp 0.
+  if (present !== null && (present.volume !== volume || present.generationStamp !== 0)) return false;
+  if (present !== null && present.state !== 'FINALIZED' && present.state !== 'RWR') return false;
+  for (const isFinalized of [true, false]) {
+    const replica = { ...name, isFinalized };
+    if (!(await volume.trash.takeOutMeta(batch, replica, storedReplicaPaths(replica)))) continue;
+    if (present !== null) locked.forget(present);
+    return load(locked, replica);
+  }
+  return false;
+}
+
+/** Adds a replica whose files are in place to the store, and reports it. */
+async function load(locked: LockedBlock, replica: StoredReplica): Promise<boolean> {
+  const { store } = locked;
+  const { volume, blockId, generationStamp, isFinalized } = replica;
+  const file = await inspectDataFile(store.files, storedReplicaPaths(replica));
   if (file === null) return false;
   // The machine may have lost power since the replica was written.
   const unfinished = isFinalized ? null : await loadRbwReplica(store.files, volume, blockId, generationStamp, false);
@@ -61,9 +86,9 @@ async function restore(locked: LockedBlock, batch: TrashBatch, replica: StoredRe
  * As at startup, prefers the newer generation stamp, then the finalized replica, then the longer one. A replica in use
  * is never replaced.
  */
-function isBetter(replica: StoredReplica, lengthBytes: number | null, present: ReplicaView): boolean {
+function isBetter(replica: StoredReplica, lengthBytes: number, present: ReplicaView): boolean {
   const isFinalized = present.state === 'FINALIZED';
-  if (lengthBytes === null || (!isFinalized && present.state !== 'RWR')) return false;
+  if (!isFinalized && present.state !== 'RWR') return false;
   if (isFinalized && !replica.isFinalized && lengthBytes < present.lengthBytes) return false;
   const stamps = replica.generationStamp - present.generationStamp;
   return (stamps || Number(replica.isFinalized) - Number(isFinalized) || lengthBytes - present.lengthBytes) > 0;

@@ -10,7 +10,7 @@ import { replicaDiskUsage } from '../disk/space.js';
 const BATCH_MS = 60_000;
 const MAX_BATCH_REPLICAS = 1000;
 const BATCH_NAME = /^[1-9]\d{0,14}$/;
-const DATA_NAME = /^(-?\d{1,19})_(\d{1,16})\.(finalized|rbw)$/;
+const FILE_NAME = /^((-?\d{1,19})_(\d{1,16}))\.(finalized|rbw|meta)$/;
 
 /** The properties of a replica that are encoded in its file names. */
 export interface ReplicaNameFields {
@@ -77,23 +77,26 @@ export class ReplicaTrash {
     });
   }
 
+  /** The replicas of a batch, including those of which it has only the meta file. */
   async list({ directory }: TrashBatch): Promise<ReplicaNameFields[]> {
-    return (await this.files.list(directory)).flatMap((text) => {
-      const [, id, stamp, state] = DATA_NAME.exec(text) ?? [];
+    const names = new Set(await this.files.list(directory));
+    return [...names].flatMap((text) => {
+      const [, stem, id, stamp, state] = FILE_NAME.exec(text) ?? [];
       if (id === undefined) return [];
+      if (state === 'meta' && (names.has(`${stem}.finalized`) || names.has(`${stem}.rbw`))) return [];
       const [blockId, generationStamp] = [idFromText(id) as BlockId, Number(stamp) as GenerationStamp];
       return Number.isNaN(blockId) ? [] : [{ blockId, generationStamp, isFinalized: state === 'finalized' }];
     });
   }
 
-  /** The length of a replica's data; null when it has left the trash. */
+  /** The length of a replica's data; null when the trash does not have it. */
   async lengthOf(batch: TrashBatch, name: ReplicaNameFields): Promise<number | null> {
     return (await inspectDataFile(this.files, pathsIn(batch, name)))?.lengthBytes ?? null;
   }
 
   /**
    * Moves the files at `from`, which are on this volume, into the trash. On error, the files stay where they were. A meta file
-   * without a data file is kept too, but does not count as a replica.
+   * without a data file is kept too, in case the data file comes back.
    */
   put(name: ReplicaNameFields, from: ReplicaPaths, nowMs: number): Promise<void> {
     return this.serialized(async () => {
@@ -103,7 +106,9 @@ export class ReplicaTrash {
         await this.move(from, pathsIn(batch, name));
         count(batch, lengthBytes, 1);
       } else if ((await this.files.sizeBytes(from.meta)) !== null) {
-        await this.files.rename(from.meta, pathsIn(await this.batchFor(name, nowMs), name).meta);
+        const batch = await this.batchFor(name, nowMs);
+        await this.files.rename(from.meta, pathsIn(batch, name).meta);
+        count(batch, 0, 1);
       }
       await this.files.remove(from.meta);
     });
@@ -121,6 +126,19 @@ export class ReplicaTrash {
       await this.move(from, to);
       count(batch, lengthBytes, -1);
       await this.files.remove(from.meta);
+      return true;
+    });
+  }
+
+  /** Moves a meta file without data out of the trash. Returns false unless it is still there, and `to` lacks only it. */
+  async takeOutMeta(batch: TrashBatch, name: ReplicaNameFields, to: ReplicaPaths): Promise<boolean> {
+    await this.measure(batch);
+    return this.serialized(async () => {
+      const { meta } = pathsIn(batch, name);
+      const [kept, data, present] = await this.files.stats([meta, to.data, to.meta]);
+      if (!kept || !data || present) return false;
+      await this.files.rename(meta, to.meta);
+      count(batch, 0, -1);
       return true;
     });
   }
