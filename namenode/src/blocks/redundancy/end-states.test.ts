@@ -148,3 +148,16 @@ test("a former leader discards clients' corruption reports, because only the lea
   assert.deepEqual(bench.where(B), [0, 1, 2]);
   assert.equal(bench.blocks.stats(bench.nowMs).corruptReplicaBlocks, 0);
 });
+
+test('the partial replica of a datanode that has left a pipeline counts as corrupt only if no good replica is left', () => {
+  const bench = cluster(3);
+  const { events } = bench.blocks;
+  events.blockAllocated(B, GS, 1 as InodeId, 3, refs(0, 1, 2));
+  bench.incremental(0, 'RECEIVING', { ...WHOLE, lengthBytes: 0 });
+  events.blockReopened(B, NEWER, 50, refs(1, 2));
+  bench.received(B, NEWER, 100, 1, 2);
+  events.blockCompleted(B, NEWER, 100);
+  assert.equal(bench.blocks.stats(bench.nowMs).corruptReplicaBlocks, 0);
+  for (const i of [1, 2]) bench.incremental(i, 'DELETED', { ...WHOLE, stamp: NEWER });
+  assert.equal(bench.blocks.stats(bench.nowMs).corruptReplicaBlocks, 1);
+});

@@ -13,7 +13,13 @@ import { blockGroupReconstructionPriority, replicaReconstructionPriority } from 
 import { ReplicaCounts } from '../health/replica-counts.js';
 import type { ReplicaDigestComparer } from '../health/replica-digest-comparer.js';
 import type { BalancerMove } from '../map/block-changes.js';
-import { BLOCK_GROUP_BIT, type BlockMap, HAS_CORRUPT_REPLICA_BIT, SAFE_BLOCK_BIT } from '../map/block-map.js';
+import {
+  BLOCK_GROUP_BIT,
+  type BlockMap,
+  HAS_CORRUPT_REPLICA_BIT,
+  REPLICA_CORRUPT,
+  SAFE_BLOCK_BIT,
+} from '../map/block-map.js';
 import type { BlockMapReplicaUpdater } from '../map/replica-updater.js';
 import { BlockSlotSet } from '../map/slot-collections.js';
 import type { NamenodeStatus } from '../namenode-status.js';
@@ -174,7 +180,7 @@ export class RedundancyMonitor {
       counts.count(map, slot);
     }
     const { live, outOfService, corrupt } = counts;
-    if (!this.track(slot, live + outOfService >= config.safeModeMinReplication, corrupt > 0)) return false;
+    if (!this.track(slot, live + outOfService >= config.safeModeMinReplication, corrupt)) return false;
     const expected = map.replicationOf(slot);
     const lacking = counts.wanted(expected, config.maintenanceMinReplication) - live;
     // A power loss may have destroyed the pending replicas of a block that was just completed.
@@ -195,7 +201,7 @@ export class RedundancyMonitor {
     const counts = this.internalBlocks;
     if (!status.populating) deleter.cancel(slot);
     counts.count(map, slot);
-    if (!this.track(slot, !counts.isLost, counts.corruptReplicas > 0)) return false;
+    if (!this.track(slot, !counts.isLost, counts.corruptReplicas)) return false;
     const waits = surplus.deleteInternalBlocks(slot, counts, move);
     const priority = blockGroupReconstructionPriority(this.deps, slot, counts, repairs.pendingOf(slot).length);
     repairs.update(slot, priority, countBlockIndices(counts.lacking));
@@ -214,12 +220,24 @@ export class RedundancyMonitor {
   }
 
   /** Updates the counters that every namenode keeps. Returns true if this node maintains the block's redundancy. */
-  private track(slot: number, hasMinimum: boolean, hasCorrupt: boolean): boolean {
+  private track(slot: number, hasMinimum: boolean, corruptCount: number): boolean {
+    const hasCorrupt = corruptCount > 0 && (!hasMinimum || this.hasCurrentCorruptReplica(slot));
     const complete = this.deps.map.stateOf(slot) === BlockState.COMPLETE;
     this.updateCounters(slot, complete && (hasMinimum || this.reopened.has(slot)), hasCorrupt);
     if (complete && this.deps.status.populating) return true;
     this.untrack(slot);
     return false;
+  }
+
+  /**
+   * False if all corrupt replicas only have an old generation stamp, as every datanode's crash in a pipeline causes. HDFS
+   * drops these from its map (BlockManager.removeStaleReplicas), but rfs keeps them for a repair in place.
+   */
+  private hasCurrentCorruptReplica(slot: number): boolean {
+    const { map, replicas } = this.deps;
+    return map
+      .replicasOf(slot)
+      .some(({ ref, flags }) => (flags & REPLICA_CORRUPT) !== 0 && replicas.stampAt(slot, ref) >= map.stampOf(slot));
   }
 
   private forget(slot: number): void {

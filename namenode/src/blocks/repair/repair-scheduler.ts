@@ -1,7 +1,7 @@
 import type { BlockManagerConfig } from '../config.js';
 import type { SurplusReplicas } from '../deletion/surplus-replicas.js';
 import type { SuspectReplicas } from '../health/suspect-replicas.js';
-import { type BlockMap, HAS_CORRUPT_REPLICA_BIT } from '../map/block-map.js';
+import { type BlockMap, isDamagedReplica } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { BlockRepairs } from './block-repairs.js';
 import type { GroupRepairPlanner } from './group-planner.js';
@@ -124,7 +124,7 @@ export class RepairScheduler {
     }
     repairs.wait(slot, plan);
     this.skipsLeft--;
-    if (plan !== 'no target' || (map.marksOf(slot) & HAS_CORRUPT_REPLICA_BIT) === 0 || pulls.mayRepair(slot)) return;
+    if (plan !== 'no target' || !map.replicasOf(slot).some(isDamagedReplica) || pulls.mayRepair(slot)) return;
     // An outdated replica may have been kept for a repair in place that is no longer possible.
     map.changes.add(slot);
     map.changes.flush();
