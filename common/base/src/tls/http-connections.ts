@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import type { Agent, IncomingMessage } from 'node:http';
 import { pipeline, Readable } from 'node:stream';
 import { checkServerIdentity, createSecureContext, rootCertificates } from 'node:tls';
@@ -7,7 +8,7 @@ import type { CertificateWatcher } from './certificate-watcher.js';
 import { isIssuedBy } from './issuers.js';
 import { passwordOf } from './passwords.js';
 import { ReplaceableFiles } from './replaceable-files.js';
-import { trustedCertificatesOf } from './trust-store.js';
+import { prepareTrustStore, trustedCertificatesOf } from './trust-store.js';
 
 const NO_BODY = [204, 205, 304];
 
@@ -33,7 +34,7 @@ export class HttpConnections {
   async fetch(url: URL, init: RequestInit): Promise<Response> {
     const { method = 'GET', body, signal } = init;
     const headers = Object.fromEntries(new Headers(init.headers));
-    const agent = url.protocol === 'https:' ? this.secureAgent() : undefined;
+    const agent = url.protocol === 'https:' ? await this.secureAgent() : undefined;
     const sent = httpRequest(url, { method, headers, agent, ...(signal && { signal }) });
     const response = new Promise<IncomingMessage>((resolve, reject) => {
       sent.once('response', resolve).on('error', (cause: NodeJS.ErrnoException) => {
@@ -49,7 +50,8 @@ export class HttpConnections {
     return responseOf(await response, url, method);
   }
 
-  private secureAgent(): Agent {
+  private async secureAgent(): Promise<Agent> {
+    await prepareConfiguredTrustStore(this.config);
     const own = this.cluster?.options;
     this.trustStore?.reloadSync();
     this.trustStore ??= openTrustStore(this.config);
@@ -69,10 +71,22 @@ export class HttpConnections {
 
 const TRUSTSTORE = httpsOptions.truststore;
 
+/** The password of ssl.client.truststore.location. Throws ConfigError. */
+export function trustStorePassword(config: Config): string | undefined {
+  return passwordOf(config, httpsOptions.truststorePassword, httpsOptions.sslClientProviders);
+}
+
+async function prepareConfiguredTrustStore(config: Config): Promise<void> {
+  const path = config.get(TRUSTSTORE);
+  // The caller reads the file again, and reports an error.
+  const file = path === undefined ? undefined : await readFile(path).catch(() => undefined);
+  if (file !== undefined) await prepareTrustStore(file, trustStorePassword(config));
+}
+
 function openTrustStore(config: Config): ReplaceableFiles<string[]> | undefined {
   const path = config.get(TRUSTSTORE);
   if (path === undefined) return undefined;
-  const password = passwordOf(config, httpsOptions.truststorePassword, httpsOptions.sslClientProviders);
+  const password = trustStorePassword(config);
   try {
     return new ReplaceableFiles([path], ([file]) => trustedCertificatesOf(file as Buffer, password));
   } catch (error) {

@@ -11,3 +11,8 @@ export function loadJks(): typeof import('jks-js') {
 export function loadForge(): typeof import('node-forge') {
   return nativePackageRequire()('node-forge');
 }
+
+/** The file that `loadForge` loads, for another thread. */
+export function forgePath(): string {
+  return nativePackageRequire().resolve('node-forge');
+}

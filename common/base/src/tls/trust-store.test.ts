@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemClock } from '../system/index.js';
 import { CertificateWatcher } from './certificate-watcher.js';
-import { trustedCertificatesOf } from './trust-store.js';
+import { loadForge } from './keystore-packages.js';
+import { loadTrustedCertificates, trustedCertificatesOf } from './trust-store.js';
 
 /** openssl pkcs12 -export -nokeys -iter 2 -passout pass:päss€ */
 const ENCRYPTED = Buffer.from(
@@ -32,6 +34,14 @@ const UNENCRYPTED = Buffer.from(
   syhQaxycOgQwQDAxMA0GCWCGSAFlAwQCAQUABCD1C7pX7PBmvLjUQ4IkmIaOqc1yzGgTLzjSAkIooMoc0wQIC68bVr/nt8sCAQI=`,
   'base64',
 );
+
+test('a PKCS12 trust store is decoded on another thread, whether it can be read or not', async (t) => {
+  const decode = t.mock.method(loadForge().pkcs12, 'pkcs12FromAsn1');
+  const [certificate] = await loadTrustedCertificates(ENCRYPTED, 'päss€');
+  assert.equal(new X509Certificate(certificate!).subject, 'CN=localhost');
+  await assert.rejects(loadTrustedCertificates(ENCRYPTED, 'other'), /MAC could not be verified.*Check its password/);
+  assert.equal(decode.mock.callCount(), 0);
+});
 
 test('a PKCS12 trust store is decrypted with a non-ASCII password', () => {
   assert.deepEqual(trustedCertificatesOf(ENCRYPTED, 'päss€'), trustedCertificatesOf(UNENCRYPTED, 'secret'));

@@ -1,13 +1,16 @@
-import { hash, X509Certificate } from 'node:crypto';
+import { hash } from 'node:crypto';
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
 import { LruCache } from '../collections/index.js';
 import { certificatesInJks, isJks } from './jks.js';
-import { loadForge } from './keystore-packages.js';
+import { forgePath, loadForge } from './keystore-packages.js';
 
 /** The DER tag with which a PKCS12 file begins. */
 const SEQUENCE = 0x30;
 
 /** PERF: the key derivation of PKCS12 takes tenths of a second, and the KMS client of each user reads the trust store. */
-const decoded = new LruCache<string, string[]>(4);
+const decoded = new LruCache<string, string[] | Error>(4);
+const decoding = new Map<string, Promise<void>>();
 
 /**
  * The certificates in a trust store, as PEM. It may be PEM, JKS or PKCS12. Throws an Error that says what to do.
@@ -26,39 +29,75 @@ export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
   return found;
 }
 
+/** Like `trustedCertificatesOf`, but decodes PKCS12 on another thread. */
+export async function loadTrustedCertificates(file: Buffer, password = ''): Promise<string[]> {
+  await prepareTrustStore(file, password);
+  return trustedCertificatesOf(file, password);
+}
+
+/** Does the slow part of `trustedCertificatesOf` on another thread, and caches its result or its error. Never rejects. */
+export async function prepareTrustStore(file: Buffer, password = ''): Promise<void> {
+  if (file[0] !== SEQUENCE) return;
+  const key = keyOf(file, password);
+  if (decoded.get(key) !== undefined) return;
+  const pending =
+    decoding.get(key) ??
+    decodeOnThread(file, password)
+      .catch((error: Error) => error)
+      .then((result) => {
+        decoded.set(key, result);
+        decoding.delete(key);
+      });
+  decoding.set(key, pending);
+  return pending;
+}
+
 export function certificatesInPem(text: string): string[] {
   return text.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
 }
 
+function keyOf(file: Buffer, password: string): string {
+  return hash('sha256', file) + password;
+}
+
 function certificatesInPkcs12(file: Buffer, password: string): string[] {
-  const key = hash('sha256', file) + password;
-  const certificates = decoded.get(key) ?? decodePkcs12(file, password);
-  decoded.set(key, certificates);
-  return [...certificates];
+  const key = keyOf(file, password);
+  const result = decoded.get(key) ?? decodePkcs12(loadForge(), file.toString('latin1'), password);
+  decoded.set(key, result);
+  if (result instanceof Error) throw result;
+  return [...result];
 }
 
-function decodePkcs12(file: Buffer, password: string): string[] {
-  const { asn1, pki } = loadForge();
-  const { safeContents } = openPkcs12(file, password);
-  const bags = safeContents.flatMap(({ safeBags }) => safeBags).filter(({ type }) => type === pki.oids.certBag);
-  return bags.map((bag) => {
-    // node-forge decodes only RSA certificates, and leaves the others as ASN.1.
-    const der = asn1.toDer(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1);
-    return String(new X509Certificate(Buffer.from(der.getBytes(), 'latin1')));
-  });
+/** The thread has no file of its own, because applications bundle the client into one. */
+async function decodeOnThread(file: Buffer, password: string): Promise<string[]> {
+  const source = `
+    const { parentPort, workerData: [forge, file, password] } = require('node:worker_threads');
+    parentPort.postMessage((${decodePkcs12})(require(forge), file, password));`;
+  const workerData = [forgePath(), file.toString('latin1'), password];
+  const [certificates] = await once(new Worker(source, { eval: true, execArgv: [], workerData }), 'message');
+  return certificates;
 }
 
-function openPkcs12(file: Buffer, password: string) {
-  const { asn1, pkcs12, util } = loadForge();
-  const pfx = asn1.fromDer(file.toString('latin1'));
-  const withoutMac = { ...pfx, value: pfx.value.slice(0, 2) };
+/** Returns the certificates as PEM. Its source runs on a thread, so it must use nothing but its arguments. */
+function decodePkcs12(
+  { asn1, pem, pkcs12, pki, util }: ReturnType<typeof loadForge>,
+  file: string,
+  password: string,
+): string[] {
+  const pfx = asn1.fromDer(file);
+  const withoutMac = asn1.create(pfx.tagClass, pfx.type, pfx.constructed, pfx.value.slice(0, 2));
+  let opened: ReturnType<typeof pkcs12.pkcs12FromAsn1>;
   try {
-    return pkcs12.pkcs12FromAsn1(password === '' ? withoutMac : pfx, password);
+    opened = pkcs12.pkcs12FromAsn1(password === '' ? withoutMac : pfx, password);
   } catch (error) {
     // The MAC takes the password as UTF-16, and PBES2 as UTF-8, but node-forge passes the same string to both. With a
     // non-ASCII password, the first attempt therefore verifies the file, and only a second can decrypt it.
     const utf8 = util.encodeUtf8(password);
     if (utf8 === password || String(error).includes('MAC')) throw error;
-    return pkcs12.pkcs12FromAsn1(withoutMac, utf8);
+    opened = pkcs12.pkcs12FromAsn1(withoutMac, utf8);
   }
+  const bags = opened.safeContents.flatMap(({ safeBags }) => safeBags).filter(({ type }) => type === pki.oids.certBag);
+  // node-forge decodes only RSA certificates, and leaves the others as ASN.1.
+  const encoded = bags.map((bag) => asn1.toDer(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1).getBytes());
+  return encoded.map((body) => pem.encode({ type: 'CERTIFICATE', body }));
 }
