@@ -12,9 +12,6 @@ const MAX_QUEUED = 10_000;
 const REFRESH_MS = 600_000;
 /** The default rack may mean "not known yet", so such a lookup is retried. */
 const BACKOFF: Backoff = { firstMs: 5000, maxMs: REFRESH_MS };
-/** Starting a process blocks a large namenode briefly. Lookups may spend this share of the time on it, on average. */
-const MAX_TIME_SHARE = 0.02;
-const AVERAGING_MS = 30_000;
 
 interface Entry {
   readonly address: string;
@@ -35,7 +32,6 @@ export class ClientRacks {
   private readonly entries = new Map<string, Entry>();
   private readonly queue: Entry[] = [];
   private isRunning = false;
-  private pausedUntilMs = Number.NEGATIVE_INFINITY;
 
   /** @param maxAddresses the maximum number of addresses in one lookup */
   constructor(lookup: RackLookup, maxAddresses: number, clock: Clock) {
@@ -72,13 +68,12 @@ export class ClientRacks {
   private schedule(): void {
     if (this.isRunning || this.queue.length === 0) return;
     this.isRunning = true;
-    this.clock.setTimer(Math.max(0, this.pausedUntilMs - this.clock.monotonicMs()), () => this.run());
+    this.clock.setTimer(0, () => this.run());
   }
 
   private run(): void {
     const batch = this.queue.splice(0, this.maxAddresses);
     const addresses = batch.map(({ address }) => address);
-    const startedMs = this.clock.monotonicMs();
     this.lookup(addresses, (racks) => {
       for (const [i, entry] of batch.entries()) {
         entry.rack = racks?.[i] ?? entry.rack;
@@ -89,7 +84,5 @@ export class ClientRacks {
       this.isRunning = false;
       this.schedule();
     });
-    const pauseMs = Math.min(AVERAGING_MS, (this.clock.monotonicMs() - startedMs) / MAX_TIME_SHARE);
-    this.pausedUntilMs = Math.max(this.pausedUntilMs, startedMs - AVERAGING_MS) + pauseMs;
   }
 }

@@ -22,14 +22,18 @@ function setUp(t: TestContext) {
     return path;
   };
   const open = (options: Partial<TopologyOptions>): Promise<ClusterTopology> =>
-    ClusterTopology.open(target, {
-      mapping: 'ScriptBasedMapping',
-      table: undefined,
-      script: undefined,
-      scriptArguments: 2,
-      logger,
-      ...options,
-    });
+    ClusterTopology.open(
+      target,
+      {
+        mapping: 'ScriptBasedMapping',
+        table: undefined,
+        script: undefined,
+        scriptArguments: 2,
+        logger,
+        ...options,
+      },
+      { add: (_name, close) => t.after(close) },
+    );
   return { directory, warnings, target, write, open };
 }
 
@@ -83,6 +87,17 @@ test('if a script fails, hangs or prints the wrong number of racks, hosts are in
     assert.equal(target.resolve('10.0.0.1'), '/default-rack');
   }
   assert.equal(warnings.length, scripts.length);
+});
+
+test('the script is started by another process, which is replaced if it exits', async (t) => {
+  const { warnings, target, write, open } = setUp(t);
+  const script = write(
+    'script',
+    `#!/bin/sh\n[ $PPID != ${process.pid} ] || exit\n[ $1 != 10.0.0.9 ] || kill $PPID\necho /r\n`,
+  );
+  const topology = await open({ script });
+  for (const address of ['10.0.0.9', '10.0.0.1']) await settled(topology, address);
+  assert.deepEqual([target.resolve('10.0.0.1'), warnings], ['/r', ['the topology script failed']]);
 });
 
 test('with nothing configured every host is in the default rack at once', async (t) => {

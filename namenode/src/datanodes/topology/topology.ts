@@ -1,11 +1,11 @@
-import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
-import { promisify } from 'node:util';
 import { canonicalHost } from '@rfs/base/address';
+import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { unrefClock } from '@rfs/base/system';
 import { ClientRacks } from './client-racks.js';
-import { type RackLookup, RackResolver, type RackTable } from './rack-resolver.js';
+import { RackResolver, type RackTable } from './rack-resolver.js';
+import { TopologyScript } from './topology-script.js';
 
 /** The sources of the racks. Each field is the setting with the same name. */
 export interface TopologyOptions {
@@ -22,7 +22,6 @@ export interface TopologyOptions {
   readonly scriptTimeoutMs?: number;
 }
 
-const MAX_OUTPUT_BYTES = 1 << 20;
 const DEFAULT_SCRIPT_TIMEOUT_MS = 60_000;
 
 /**
@@ -51,10 +50,16 @@ export class ClusterTopology {
    * Reads the table, if the racks come from one. If it cannot be read, this is logged, and hosts are in the default
    * rack.
    */
-  static async open(target: RackTable, options: TopologyOptions): Promise<ClusterTopology> {
-    const { mapping, script, logger } = options;
+  static async open(
+    target: RackTable,
+    options: TopologyOptions,
+    lifecycle: Pick<Lifecycle, 'add'>,
+  ): Promise<ClusterTopology> {
+    const { mapping, script, logger, scriptTimeoutMs = DEFAULT_SCRIPT_TIMEOUT_MS } = options;
     const usesScript = mapping === 'ScriptBasedMapping' && script !== undefined;
-    const lookup = usesScript ? runScript(script, options) : undefined;
+    const runner = usesScript ? new TopologyScript(script, scriptTimeoutMs, logger) : undefined;
+    if (runner !== undefined) lifecycle.add('topology script', () => runner.close());
+    const lookup = runner?.lookup;
     const racks = new RackResolver(target, lookup, options.scriptArguments);
     const clients = lookup && new ClientRacks(lookup, options.scriptArguments, unrefClock);
     target.clientRacks = clients && ((host) => clients.rackOf(host));
@@ -106,24 +111,4 @@ function parseTable(text: string, logger: Logger): Map<string, string> {
     } else table.set(canonicalHost(host), rack);
   }
   return table;
-}
-
-/** Runs the script. It gets addresses as arguments and prints the same number of racks (ScriptBasedMapping). */
-function runScript(script: string, options: TopologyOptions): RackLookup {
-  const { logger, scriptTimeoutMs = DEFAULT_SCRIPT_TIMEOUT_MS } = options;
-  const settings = { timeout: scriptTimeoutMs, maxBuffer: MAX_OUTPUT_BYTES, killSignal: 'SIGKILL' } as const;
-  const run = async (addresses: readonly string[]): Promise<string[] | undefined> => {
-    try {
-      // This throws at once for some errors, such as ENOMEM.
-      const { stdout } = await promisify(execFile)(script, addresses, settings);
-      const racks = stdout.split(/\s+/).filter((rack) => rack !== '');
-      if (racks.length === addresses.length) return racks;
-      const counts = { requested: addresses.length, printed: racks.length };
-      logger.warn('the topology script printed the wrong number of racks', { script, ...counts });
-    } catch (error) {
-      logger.warn('the topology script failed', { script, error });
-    }
-    return undefined;
-  };
-  return (addresses, done) => void run(addresses).then(done);
 }

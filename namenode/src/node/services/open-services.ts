@@ -71,13 +71,17 @@ export async function openServices(
 ): Promise<NamenodeServices> {
   const { clock, random, log, defer, user } = env;
   const { machine, blocks, replicator, state, group, clusterId } = core;
-  const racks = await ClusterTopology.open(blocks.topology, {
-    mapping: config.get(options.topologyMapping),
-    table: config.get(options.topologyTable),
-    script: config.get(options.topologyScript),
-    scriptArguments: config.get(options.topologyScriptArguments),
-    logger: log,
-  });
+  const racks = await ClusterTopology.open(
+    blocks.topology,
+    {
+      mapping: config.get(options.topologyMapping),
+      table: config.get(options.topologyTable),
+      script: config.get(options.topologyScript),
+      scriptArguments: config.get(options.topologyScriptArguments),
+      logger: log,
+    },
+    lifecycle,
+  );
   // As in HDFS, a refresh also finds lists that the settings did not name at the start.
   const hosts = new HostManager(blocks, clock, async () => {
     const newer = tryReloadConfig(env.reread);
