@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
+import { DATANODE_ADMIN_STATE_TABLE } from '@rfs/protocol/attributes';
 import type { ClientService } from '@rfs/protocol/service';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../../blocks/index.js';
 import { NamespaceHarness } from '../../namespace/harness.fixture.js';
-import { CommandKind } from '../../namespace/index.js';
+import { CommandKind, rootXAttrs } from '../../namespace/index.js';
 import { TestDatanode } from '../datanode.fixture.js';
 import { checkNotExcluded, RequestedDatanodeAdminStates } from './admin-states.js';
 import { HostManager } from './host-manager.js';
@@ -91,4 +92,23 @@ test('an admin state stays with its datanode when two datanodes swap their addre
   await admission.refresh();
   const states = ['dn9866', 'dn9867'].map((uuid) => blocks.datanodes.get(uuid)?.adminState);
   assert.deepEqual(states, ['DECOMMISSION_INPROGRESS', 'NORMAL']);
+});
+
+test('a request is withdrawn once its datanode has been unknown for a day', async () => {
+  const harness = NamespaceHarness.made();
+  const { blocks, orders } = node(harness);
+  const root = { user: 'root' };
+  const requestsAfter = async (days: number, owner?: typeof root): Promise<string[]> => {
+    await orders.withdrawForgotten(days * 86_400_000, owner);
+    return [...DATANODE_ADMIN_STATE_TABLE.entriesIn(rootXAttrs(harness.machine.tree)).keys()];
+  };
+  const both = ['dn9866', 'dn9867'];
+  await orders.set(['10.0.0.1:9866', '10.0.0.1:9867'], { kind: 'decommission' }, root);
+  assert.deepEqual(await requestsAfter(0, root), both);
+  blocks.datanodes.wipe(blocks.datanodes.get('dn9866')!);
+  assert.deepEqual(
+    [await requestsAfter(2, root), await requestsAfter(2.9, root), await requestsAfter(3)],
+    [both, both, both],
+  );
+  assert.deepEqual(await requestsAfter(3, root), ['dn9867']);
 });

@@ -7,14 +7,16 @@ import type { ClientService, Identity } from '@rfs/protocol/service';
 import type { BlockManager } from '../../blocks/index.js';
 import { callInternally } from '../../clients/index.js';
 import { rootXAttrs, type StateMachine } from '../../namespace/index.js';
-import type { AdminStateRequest, HostManager } from './host-manager.js';
+import { type AdminStateRequest, type HostManager, RETIREMENT_MS } from './host-manager.js';
 
-/** A change of a datanode's admin state. It is valid until it is withdrawn. */
+/** A change of a datanode's admin state. It is valid until it is withdrawn, or its datanode is forgotten. */
 export type DatanodeAdminAction =
   | { readonly kind: 'decommission' }
   /** `untilMs` is in ms since 1970; null means that the maintenance has no end. */
   | { readonly kind: 'maintenance'; readonly untilMs: number | null }
   | { readonly kind: 'recommission' };
+
+type Requester = Pick<Identity, 'user' | 'groups'>;
 
 /** Decommissioning and maintenance that operators request for single datanodes, in addition to the hosts files. */
 export class RequestedDatanodeAdminStates {
@@ -24,6 +26,8 @@ export class RequestedDatanodeAdminStates {
   private readonly service: ClientService;
   /** The requests that were applied last, serialized as JSON. */
   private applied = '[]';
+  /** For each request whose datanode is unknown: since when, in monotonic ms. */
+  private unknownSinceMs = new Map<string, number>();
 
   constructor(machine: StateMachine, blocks: BlockManager, admission: HostManager, service: ClientService) {
     this.machine = machine;
@@ -42,14 +46,36 @@ export class RequestedDatanodeAdminStates {
   }
 
   /** Sets the admin state of the datanodes that are at these addresses ("ip:port") now. Only for superusers. */
-  async set(
-    names: readonly string[],
-    action: DatanodeAdminAction,
-    { user, groups }: Pick<Identity, 'user' | 'groups'>,
-  ): Promise<Failure | undefined> {
+  async set(names: readonly string[], action: DatanodeAdminAction, requester: Requester): Promise<Failure | undefined> {
     const known = new Map(this.blocks.datanodeReport('ALL').map(({ name, uuid }) => [name, uuid]));
     const unknown = names.find((name) => !known.has(canonicalName(name)));
     if (unknown !== undefined) return failure('IllegalArgumentException', `There is no datanode ${unknown}`);
+    return this.request(
+      names.map((name) => known.get(canonicalName(name)) as string),
+      action,
+      requester,
+    );
+  }
+
+  /**
+   * Withdraws the requests for datanodes that this node has not known for a day, because nobody can name those. Call it
+   * periodically. After a failure, it tries again a day later.
+   * @param owner the superuser; undefined if another namenode is responsible
+   */
+  async withdrawForgotten(nowMs: number, owner: Requester | undefined): Promise<void> {
+    const unknown = [...this.requests.keys()].filter((uuid) => this.blocks.datanodes.get(uuid) === undefined);
+    this.unknownSinceMs = new Map(unknown.map((uuid) => [uuid, this.unknownSinceMs.get(uuid) ?? nowMs]));
+    const due = unknown.filter((uuid) => nowMs - this.unknownSinceMs.get(uuid)! >= RETIREMENT_MS);
+    if (owner === undefined || due.length === 0) return;
+    for (const uuid of due) this.unknownSinceMs.delete(uuid);
+    await this.request(due, { kind: 'recommission' }, owner);
+  }
+
+  private async request(
+    uuids: readonly string[],
+    action: DatanodeAdminAction,
+    { user, groups }: Requester,
+  ): Promise<Failure | undefined> {
     const caller = { service: this.service, user, groups };
     const flag = XAttrSetFlagProto.XATTR_CREATE | XAttrSetFlagProto.XATTR_REPLACE;
     const request = (uuid: string): Promise<unknown> => {
@@ -69,7 +95,7 @@ export class RequestedDatanodeAdminStates {
         isFailure(response) && response.code === 'IOException' && !this.requests.has(uuid) ? undefined : response,
       );
     };
-    const responses = await Promise.all(names.map((name) => request(known.get(canonicalName(name)) as string)));
+    const responses = await Promise.all(uuids.map(request));
     this.refresh();
     return responses.find(isFailure);
   }

@@ -12,7 +12,7 @@ import { EMPTY_HOST_LISTS, type HostLists } from './hosts.js';
 export type AdminStateRequest = 'decommissioned' | number | null;
 
 /** A dead datanode that was taken out of service for good is listed for this long after its last heartbeat. */
-const RETIREMENT_MS = 86_400_000;
+export const RETIREMENT_MS = 86_400_000;
 
 /** Reads the lists again. */
 export type HostListReader = () => Promise<HostLists | Failure>;

@@ -1,5 +1,5 @@
 import { PeriodicTask } from '@rfs/base/env';
-import type { GenerationStamp } from '@rfs/base/ids';
+import { type GenerationStamp, ROOT_GROUP } from '@rfs/base/ids';
 import type { TokenAuthority } from '@rfs/protocol/tokens';
 import { type ActivityRecorder, METRICS_SAMPLE_INTERVAL_MS } from '../../admin/index.js';
 import type { BlockManager } from '../../blocks/index.js';
@@ -118,6 +118,14 @@ export class Services {
     this.periodicJobs = [
       every(METRICS_SAMPLE_INTERVAL_MS, () => admin.activity.sample()),
       every(2000, () => this.adminStates.refresh()),
+      every(60_000, () => {
+        // Only the root nameservice has known every datanode.
+        const isResponsible = group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP;
+        void this.adminStates.withdrawForgotten(
+          clock.monotonicMs(),
+          isResponsible ? { user: deps.callers.owner } : undefined,
+        );
+      }),
       every(2000, () => routing.callQueue.setThrottles(readUserRateLimits(machine.tree))),
       every(2000, () => active.lostIds.check(clock.monotonicMs())),
       every(2000, () => datanodes.service.forgetRetired()),
