@@ -84,7 +84,8 @@ export function createBlockManagerComponents(
   const suspects = new SuspectReplicas(replicas);
   const history = new ReplicaIncidentHistory();
   const parity = new ParityMismatches(map);
-  const recovery = new BlockRecovery({ config, random, status, topology, liveness, datanodes, map });
+  const messages = new PendingDatanodeMessages(config.pendingMessageLimit);
+  const recovery = new BlockRecovery({ config, random, status, topology, liveness, datanodes, map, messages });
   const deleter = new ReplicaDeleter({ config, status, stamps, map, replicas, digests, suspects });
   const surplus = new SurplusReplicas({ config, status, placement, map, replicas, digests, suspects, deleter });
   const retrier = new InvalidationRetrier({ config, status, datanodes, map, replicas, deleter });
@@ -147,7 +148,6 @@ export function createBlockManagerComponents(
 
   const saved = new SavedReplicaLocations(map, config.bucketRangeBits);
   const future = new FutureStampReplicas({ status, stamps });
-  const messages = new PendingDatanodeMessages(config.pendingMessageLimit);
   const orphans = new OrphanReplicaCandidates({ status, stamps });
   const checks = new MovedReplicaChecks(map);
   const recent = new RecentIncrementalReports();

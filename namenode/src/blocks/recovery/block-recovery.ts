@@ -6,9 +6,10 @@ import type { DatanodeManager } from '../datanodes/datanode-manager.js';
 import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import type { Topology } from '../datanodes/topology.js';
 import { chooseDatanodeByWeight } from '../datanodes/weights.js';
-import type { BlockMap } from '../map/block-map.js';
+import { type BlockMap, LOCATIONS_CONFIRMED_BIT, LOCATIONS_UNCONFIRMED_BIT } from '../map/block-map.js';
 import type { BlockUnderConstruction } from '../map/under-construction.js';
 import type { NamenodeStatus } from '../namenode-status.js';
+import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import type { BlockRef, DatanodeRegistration, RandomSource } from '../types.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
@@ -23,6 +24,7 @@ interface Deps {
   readonly liveness: DatanodeLiveness;
   readonly datanodes: DatanodeManager;
   readonly map: BlockMap;
+  readonly messages: PendingDatanodeMessages;
 }
 
 /** Makes datanodes agree on the length of a block whose writer is gone (lease recovery, truncate). */
@@ -243,9 +245,29 @@ export class BlockRecovery {
     return this.toQuery(slot, construction).every(({ storage }) => {
       if (storage.datanode.uuid === datanodeUuid) return true;
       const other = construction.of(storage, 0);
-      if (other?.stamp !== stamp || other.lengthBytes > lengthBytes) return false;
+      if (other === undefined) return this.hasNoReplica(slot, storage.datanode, datanodeUuid);
+      if (other.stamp !== stamp || other.lengthBytes > lengthBytes) return false;
       return other.finalized || construction.hasRestarted(storage, stamp);
     });
+  }
+
+  /**
+   * True if `datanode` has lost its replica of an open block, or never had one. The pipeline has acknowledged nothing since
+   * the datanode `restartedUuid` restarted, and a datanode reports a new replica at the latest with its next heartbeat.
+   */
+  private hasNoReplica(slot: number, datanode: Datanode, restartedUuid: string): boolean {
+    const { map, datanodes, liveness, messages } = this.deps;
+    const restartedMs = datanodes.get(restartedUuid)?.registeredMs ?? Number.POSITIVE_INFINITY;
+    // The datanode may still report the block to its former nameservice.
+    const hasMoved = (map.marksOf(slot) & (LOCATIONS_UNCONFIRMED_BIT | LOCATIONS_CONFIRMED_BIT)) !== 0;
+    return (
+      !hasMoved &&
+      datanode.lastUpdateMs - restartedMs >= liveness.responseMs &&
+      datanode.storages.every(
+        (each) => each.health === 'FAILED' || (each.hasVerifiedReport && !each.hasSkippedReplicas),
+      ) &&
+      !messages.peek(map.idOf(slot)).some(({ storage }) => storage.datanode === datanode)
+    );
   }
 
   private find(block: BlockId): BlockUnderConstruction | undefined {

@@ -62,6 +62,24 @@ test('a replica is the longest only if all others have stopped growing, and are 
   assert.deepEqual([isLongest(cluster, 699), isLongest(cluster, 700)], [false, true]);
 });
 
+test('a datanode has no replica if it has reported none, and has had time to report one since the other restarted', () => {
+  const cluster = writtenTo(0, 1);
+  const restart = (i: number) => [cluster.register(i), cluster.heartbeat(i)];
+  const wait = () => [cluster.advance(6000), cluster.heartbeats()];
+  restart(1);
+  wait();
+  assert.equal(isLongest(cluster, 900), false);
+  cluster.fullReport(1, []);
+  cluster.settle();
+  restart(0);
+  assert.equal(isLongest(cluster, 900), false);
+  wait();
+  assert.equal(isLongest(cluster, 900), true);
+  cluster.hasSkippedReplicas = true;
+  wait();
+  assert.equal(isLongest(cluster, 900), false);
+});
+
 test('a datanode that has not registered since the start is counted in a recovery, and may have the longest replica', () => {
   const cluster = writtenTo(0, 9);
   assert.equal(isLongest(cluster, 900), false);
