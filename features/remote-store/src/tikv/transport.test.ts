@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import http2, { type ServerHttp2Stream } from 'node:http2';
-import type { AddressInfo } from 'node:net';
+import net, { type AddressInfo, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { Store } from '../generated/pd.js';
@@ -73,6 +73,23 @@ test('a connection that has no stream ids left, or hangs, is replaced', async (t
   );
   assert.deepEqual(await call(send(MESSAGE)), STORE);
   assert.equal(connects.callCount(), 3);
+});
+
+test('a failed call closes a connection whose peer has never responded', async (t) => {
+  const transport = new GrpcTransport();
+  const server = createServer({ allowHalfOpen: true }).listen(0, '127.0.0.1');
+  t.after(() => server.close());
+  await once(server, 'listening');
+  const connects = t.mock.method(net, 'connect').mock;
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const call = transport.call(address, { path: '/a/B', request: Store, response: Store }, {}, 60_000);
+  const [accepted] = (await once(server, 'connection')) as [Socket];
+  t.after(() => accepted.destroy());
+  await once(accepted, 'data');
+  const closed = once(connects.calls[0]!.result as Socket, 'close');
+  transport.close();
+  await assert.rejects(call);
+  await closed;
 });
 
 test('the proxy of the environment is not used', async (t) => {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { checkServerIdentity } from 'node:tls';
-import { type Call, type ChannelOptions, Client, credentials } from '@grpc/grpc-js';
+import { type Call, type ChannelCredentials, type ChannelOptions, Client, credentials } from '@grpc/grpc-js';
 import { isIpAddress, requireAddress } from '@rfs/base/address';
 import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
 import { systemClock } from '@rfs/base/system';
@@ -101,7 +101,7 @@ export class GrpcTransport implements Transport {
 
 function createClient(address: string, tls: TlsPaths | undefined): Client {
   const target = `dns:${address}`;
-  if (tls === undefined) return new Client(target, credentials.createInsecure(), CHANNEL_OPTIONS);
+  if (tls === undefined) return new Client(target, closingSilentSockets(credentials.createInsecure()), CHANNEL_OPTIONS);
   const { host } = requireAddress(address);
   const [ca, key, cert] = [tls.ca, tls.key, tls.cert].map((path) => (path === undefined ? null : readFileSync(path)));
   const secure = credentials.createSsl(ca, key, cert, {
@@ -109,5 +109,35 @@ function createClient(address: string, tls: TlsPaths | undefined): Client {
   });
   // The library would send an IP address for SNI, which RFC 6066 and Node.js forbid.
   const serverName = isIpAddress(host) ? 'tikv.invalid' : host;
-  return new Client(target, secure, { ...CHANNEL_OPTIONS, 'grpc.ssl_target_name_override': serverName });
+  return new Client(target, closingSilentSockets(secure), {
+    ...CHANNEL_OPTIONS,
+    'grpc.ssl_target_name_override': serverName,
+  });
+}
+
+/**
+ * Makes a closed client destroy the sockets whose peers have sent nothing. The library would wait for the end of their
+ * handshakes, and reveals its sockets only to the credentials.
+ */
+function closingSilentSockets(given: ChannelCredentials): ChannelCredentials {
+  const createConnector = given._createSecureConnector.bind(given);
+  given._createSecureConnector = (...args) => {
+    const connector = createConnector(...args);
+    const closed = new AbortController();
+    return {
+      connect: (socket) => {
+        const onClose = (): unknown => socket.bytesRead === 0 && socket.destroy();
+        closed.signal.addEventListener('abort', onClose);
+        socket.once('close', () => closed.signal.removeEventListener('abort', onClose));
+        return closed.signal.aborted ? Promise.reject(closed.signal.reason) : connector.connect(socket);
+      },
+      waitForReady: () => connector.waitForReady(),
+      getCallCredentials: () => connector.getCallCredentials(),
+      destroy: () => {
+        closed.abort();
+        connector.destroy();
+      },
+    };
+  };
+  return given;
 }
