@@ -4,7 +4,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics } from '@rfs/base/metrics';
 import { monitorCertificateExpiry } from '@rfs/base/tls';
 import { watchTokenRevocations } from '@rfs/client/dfs';
-import { type DaemonCertificates, watchDaemonCertificates } from '@rfs/protocol/http';
+import { type DaemonCertificates, trustStoresOf, watchDaemonCertificates } from '@rfs/protocol/http';
 import { FailedLoginRecorder, type GroupMapping, openGroupMapping } from '@rfs/protocol/users';
 import type { OperationLatencies } from '../endpoints/index.js';
 import { BlockAccessControl } from '../transfer/index.js';
@@ -40,7 +40,7 @@ export function openBaseServices(
   const { clock, log } = env;
   const metrics = new Metrics();
   const certificates = watchDaemonCertificates(config, env, lifecycle);
-  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle);
+  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle, trustStoresOf(config));
   const failedLogins = new FailedLoginRecorder(metrics, log, clock);
   const revocations = watchTokenRevocations(config, env, lifecycle);
   const access = new BlockAccessControl(

@@ -6,7 +6,7 @@ import { Lifecycle } from '@rfs/base/lifecycle';
 import { Metrics, openProcessMetrics } from '@rfs/base/metrics';
 import { monitorCertificateExpiry } from '@rfs/base/tls';
 import { watchTokenRevocations } from '@rfs/client/dfs';
-import { openAuthenticator } from '@rfs/protocol/http';
+import { openAuthenticator, trustStoresOf } from '@rfs/protocol/http';
 import { ProtocolTable, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
 import {
   FailedLoginRecorder,
@@ -101,7 +101,7 @@ async function startMember(config: Config, system: NamenodeEnv, nodeConfig: Node
   );
   const member = await openPeerServer(config, env, deps, { onCall: nodeMetrics.onCall }, lifecycle);
   await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.nameDirs));
-  monitorCertificateExpiry(metrics, env, lifecycle);
+  monitorCertificateExpiry(metrics, env, lifecycle, trustStoresOf(config));
   nodeMetrics.watchGroup({
     replication: replicator,
     groupId: deps.clusterId,

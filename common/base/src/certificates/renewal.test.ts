@@ -1,11 +1,13 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { rootCertificates } from 'node:tls';
 import { httpsOptions, loadConfig } from '../config/index.js';
 import type { Clock } from '../env/index.js';
 import { Metrics } from '../metrics/index.js';
@@ -36,14 +38,34 @@ test('the expiry is a metric, and a daily warning from 30 days before it until t
   await issue('ca', 41);
   const certificates = { cluster: clusterCertificate(directory, clock) };
   monitorCertificateExpiry(metrics, { certificates, clock, log: { warn } }, { add: () => undefined });
-  const warningsAfter = (days: number): number => {
-    clock.advance(days * DAY_MS);
+  const warningsAfter = async (days: number): Promise<number> => {
+    for (let day = 0; day < days; day++) {
+      await setImmediate();
+      clock.advance(DAY_MS);
+    }
+    await setImmediate();
     return warn.mock.callCount();
   };
-  assert.deepEqual([warningsAfter(10), warningsAfter(2)], [0, 2]);
+  assert.deepEqual([await warningsAfter(10), await warningsAfter(2)], [0, 2]);
   const expiryMs = await issue('ca');
-  assert.equal(warningsAfter(100), 2);
+  assert.equal(await warningsAfter(100), 2);
   assert.match(await metrics.text(), new RegExp(`_seconds{certificate="cluster"} ${expiryMs / 1000}$`, 'm'));
+});
+
+test('a trust store expires with its next private CA', async (t) => {
+  const [clock, metrics] = [new VirtualClock(), new Metrics()];
+  const { directory, issue, trust } = setUp(t, clock);
+  await issue('old');
+  clock.advance(3650 * DAY_MS);
+  const [path, expiryMs] = [join(directory, 'ca.crt'), clock.nowMs() + 2 * DAY_MS];
+  trust('old');
+  appendFileSync(path, rootCertificates.join('\n'));
+  const fields = await new Promise((resolve) => {
+    const log = { warn: (_message: string, facts: unknown) => resolve(facts) };
+    monitorCertificateExpiry(metrics, { clock, log }, { add: () => undefined }, { truststore: { path } });
+  });
+  assert.deepEqual(fields, { files: path, expiry: new Date(expiryMs).toISOString() });
+  assert.match(await metrics.text(), new RegExp(`_seconds{certificate="truststore"} ${expiryMs / 1000}$`, 'm'));
 });
 
 test('a certificate expires with its own CA, but not with another trusted one', async (t) => {

@@ -41,4 +41,10 @@ export type { ConfigSnapshot } from './properties.js';
 export { javaSystemProperties } from './properties.js';
 export { findSecretSettings, redactUrlPassword } from './secrets.js';
 export { isSecure } from './secure.js';
-export { type PostgresLocation, parseStoreUrl, remoteStoreWarning, type TikvLocation } from './store-url.js';
+export {
+  type PostgresLocation,
+  parseStoreUrl,
+  remoteStoreWarning,
+  storeCertificatePaths,
+  type TikvLocation,
+} from './store-url.js';

@@ -33,6 +33,14 @@ export function parseStoreUrl(text: string): ParsedStoreUrl | undefined {
   return /^postgres(ql)?:\/\//.test(text) ? parsePostgres(text) : parseTikv(text);
 }
 
+/** The files with the CAs and with the client certificate that a store's URL names, if any. */
+export function storeCertificatePaths(text: string): Partial<Record<'ca' | 'cert', string | undefined>> {
+  const location = parseStoreUrl(text);
+  if (location?.engine !== 'postgres') return location?.tls ?? {};
+  const { sslrootcert: ca, sslcert: cert } = Object.fromEntries(new URL(location.url).searchParams);
+  return { ca, cert };
+}
+
 function parsePostgres(url: string): PostgresLocation | undefined {
   if (!URL.canParse(url)) return undefined;
   const { searchParams, pathname, hash } = new URL(url);

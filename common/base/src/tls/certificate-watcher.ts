@@ -10,6 +10,7 @@ import { systemClock } from '../system/index.js';
 import { chainExpiryMs, findCertificateChainProblem } from './issuers.js';
 import { isJks, keyInJks } from './jks.js';
 import { ReplaceableFiles } from './replaceable-files.js';
+import { loadTrustedCertificates } from './trust-store.js';
 
 /** The paths of a certificate and its key, as PEM (`cert`, `key`) or a keystore (`pfx`: PKCS12 or JKS), and of trusted CAs. */
 export type TlsFiles = { readonly [Part in 'cert' | 'key' | 'pfx' | 'ca']?: string };
@@ -21,7 +22,7 @@ interface LoadedCertificate {
   readonly context: SecureContext;
   /** As PEM. */
   readonly chain: string;
-  readonly expiryMs: number;
+  expiryMs: number;
 }
 
 /**
@@ -68,9 +69,17 @@ export class CertificateWatcher {
     return this.current().context;
   }
 
-  /** When the certificate or one of its issuers expires, in ms since 1970. The issuers in PKCS12 are not considered. */
+  /** When the certificate or one of its issuers expires, in ms since 1970. See `loadIssuers` for PKCS12. */
   get expiryMs(): number {
     return this.current().expiryMs;
+  }
+
+  /** Makes `expiryMs` include the issuers in a PKCS12 keystore, which Node.js does not reveal. Rejects if they cannot be read. */
+  async loadIssuers(): Promise<void> {
+    const loaded = this.current();
+    const { pfx, passphrase } = loaded.options;
+    if (Buffer.isBuffer(pfx))
+      loaded.expiryMs = chainExpiryMs((await loadTrustedCertificates(pfx, passphrase)).join(''), '');
   }
 
   /** Why the files were not usable when they were last read; undefined if they were. */

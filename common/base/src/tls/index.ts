@@ -8,11 +8,12 @@ export {
 export { readHadoopCredential } from './credential-file.js';
 export {
   CERTIFICATE_WARNING_MS,
+  type CertificateFile,
   firstCertificateExpiryMs,
   measureCertificateExpiry,
   monitorCertificateExpiry,
 } from './expiry.js';
-export { HttpConnections } from './http-connections.js';
+export { HttpConnections, trustStorePassword } from './http-connections.js';
 export { findAuthority, isIssuedBy } from './issuers.js';
 export { encodeJksTrustStore } from './jks.js';
 export { passwordOf } from './passwords.js';

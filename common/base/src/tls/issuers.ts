@@ -1,5 +1,5 @@
 import { X509Certificate } from 'node:crypto';
-import type { DetailedPeerCertificate } from 'node:tls';
+import { type DetailedPeerCertificate, rootCertificates } from 'node:tls';
 import { minOf } from '../collections/index.js';
 import { certificatesInPem } from './trust-store.js';
 
@@ -56,6 +56,24 @@ export function chainExpiryMs(chain: string, authorities: string): number {
       .concat(findAuthority(chain, authorities) ?? [])
       .map(expiryMsOf),
   );
+}
+
+/**
+ * The next expiry among the certificates of a file, in ms since 1970, or the last one if all have expired. It ignores
+ * a certificate that was renewed under the same name, and the public CAs that Node.js trusts anyway.
+ * @param certificates as PEM
+ */
+export function nextExpiryMs(certificates: readonly string[], nowMs: number): number | undefined {
+  const bySubject = new Map<string, number>();
+  const known = new Set(rootCertificates.map(withoutSpaces));
+  for (const certificate of certificates.filter((pem) => !known.has(withoutSpaces(pem))).flatMap(parseCertificates))
+    bySubject.set(certificate.subject, Math.max(expiryMsOf(certificate), bySubject.get(certificate.subject) ?? 0));
+  const times = [...bySubject.values()].sort((a, b) => a - b);
+  return times.find((ms) => ms > nowMs) ?? times.at(-1);
+}
+
+function withoutSpaces(pem: string): string {
+  return pem.replace(/\s/g, '');
 }
 
 function parseCertificates(text: string): X509Certificate[] {

@@ -35,6 +35,25 @@ const UNENCRYPTED = Buffer.from(
   'base64',
 );
 
+/** A key and a certificate for a century, with a CA for ten days. The password is `secret`. */
+const KEYSTORE = Buffer.from(
+  `
+  MIID8AIBAzCCA6cGCSqGSIb3DQEHAaCCA5gEggOUMIIDkDCCAp4GCSqGSIb3DQEHAaCCAo8EggKLMIIChzCCASQGCyqGSIb3DQEMCgEDoIHtMIHq
+  BgoqhkiG9w0BCRYBoIHbBIHYMIHVMIGIAhRy9gkFgLMuCdoNIjXmtfyaTWHh/zAFBgMrZXAwDTELMAkGA1UEAwwCY2EwIBcNMjcwMTA0MDUwMTIx
+  WhgPMjEyNjEyMTEwNTAxMjFaMAwxCjAIBgNVBAMMAWEwKjAFBgMrZXADIQB2X7FRHqs2/3+V8EyMss31MYB84NSNrQ63+9MXmfs6TjAFBgMrZXAD
+  QQApGCI4EYtNOiwob4cbCPlpWFCAr3nulH2wjZ/neC09CyEun0BERQU47aDigVIuOcnMnceHA8H7LP7L9dz73ckFMSUwIwYJKoZIhvcNAQkVMRYE
+  FG8x/BviAXnAGghPqDXcC/+zLJxaMIIBWwYLKoZIhvcNAQwKAQOgggFKMIIBRgYKKoZIhvcNAQkWAaCCATYEggEyMIIBLjCB4aADAgECAhQnoX0H
+  v9EXLPz5dowcl5i7roYGgDAFBgMrZXAwDTELMAkGA1UEAwwCY2EwHhcNMjcwMTA0MDUwMTIxWhcNMjcwMTE0MDUwMTIxWjANMQswCQYDVQQDDAJj
+  YTAqMAUGAytlcAMhAMIursjFNtloLyBZXqC7zThfZm+EL9rzWxfaZNuabtJ1o1MwUTAdBgNVHQ4EFgQUCJFAtKkktTTNh31KUdOE2TarHL8wHwYD
+  VR0jBBgwFoAUCJFAtKkktTTNh31KUdOE2TarHL8wDwYDVR0TAQH/BAUwAwEB/zAFBgMrZXADQQAxp8iGCoayJoFdKEcc4NhxYJ1IaMCOzm1ny6uE
+  scl/cO6Dq5BRPXMOE2e184Yxd7nQ+jw2/s9Q9D4QjlSWFScDMIHrBgkqhkiG9w0BBwGggd0EgdowgdcwgdQGCyqGSIb3DQEMCgECoIGdMIGaMFYG
+  CSqGSIb3DQEFDTBJMCgGCSqGSIb3DQEFDDAbBAgTJMXbpaaLPQIBAjAMBggqhkiG9w0CCQUAMB0GCWCGSAFlAwQBKgQQp3J4fvTWlEmJ65hUwweA
+  4ARAcu+xdSYQlUEzlFm1m1vfPqZs9+RaSTpi9xv43dfw1w0qEYsT9kAwdrkHAEsrU6XAPjLdnRhnwkmX9+nPjLYrazElMCMGCSqGSIb3DQEJFTEW
+  BBRvMfwb4gF5wBoIT6g13Av/syycWjBAMDEwDQYJYIZIAWUDBAIBBQAEIAPntV4eFqknVuFjvYqevJwyeY7bqeYRpjfJZyclaSmOBAgyGt8DmFSg
+  8QIBAg==`,
+  'base64',
+);
+
 test('a PKCS12 trust store is decoded on another thread, whether it can be read or not', async (t) => {
   const decode = t.mock.method(loadForge().pkcs12, 'pkcs12FromAsn1');
   const [certificate] = await loadTrustedCertificates(ENCRYPTED, 'päss€');
@@ -61,4 +80,14 @@ test('a PKCS12 keystore with a wrong password is refused with that cause', (t) =
   const pfx = join(directory, 'server.p12');
   writeFileSync(pfx, ENCRYPTED);
   assert.throws(() => new CertificateWatcher({ pfx }, systemClock, 'wrong'), /server\.p12 .* the password is wrong/);
+});
+
+test('a PKCS12 keystore expires with its CA', async (t) => {
+  const directory = mkdtempSync(join(tmpdir(), 'rfs-keystore-'));
+  t.after(() => rmSync(directory, { recursive: true }));
+  const pfx = join(directory, 'server.p12');
+  writeFileSync(pfx, KEYSTORE);
+  const keystore = new CertificateWatcher({ pfx }, systemClock, 'secret');
+  await keystore.loadIssuers();
+  assert.equal(keystore.expiryMs, Date.parse('2027-01-14T05:01:21Z'));
 });

@@ -39,6 +39,7 @@ export {
   httpPortsOf,
   openAuthenticator,
   serverCertificate,
+  trustStoresOf,
   watchDaemonCertificates,
 } from './settings.js';
 export { createSpnegoVerifier, spnegoKeytab } from './spnego.js';

@@ -11,7 +11,14 @@ import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { systemClock } from '@rfs/base/system';
-import { CertificateWatcher, clusterCertificate, HttpConnections, passwordOf } from '@rfs/base/tls';
+import {
+  type CertificateFile,
+  CertificateWatcher,
+  clusterCertificate,
+  HttpConnections,
+  passwordOf,
+  trustStorePassword,
+} from '@rfs/base/tls';
 import type { Credentials } from '../rpc/index.js';
 import type { Identity } from '../service/index.js';
 import type { TokenAuthority, TokenRevocations } from '../tokens/index.js';
@@ -19,6 +26,7 @@ import {
   type FailedLoginRecorder,
   type GroupMapping,
   isSuperuser,
+  ldapTrustStore,
   type ProxyUserAuthorizer,
   superuserRule,
   UserGroupAccessList,
@@ -151,6 +159,14 @@ export function watchDaemonCertificates(
   keystore.start(clock, log);
   lifecycle.add('keystore', () => keystore.close());
   return { cluster, keystore };
+}
+
+/** The trust stores of a daemon, for `monitorCertificateExpiry`. */
+export function trustStoresOf(config: Config): Record<string, CertificateFile> {
+  return {
+    truststore: { path: config.get(httpsOptions.truststore), password: () => trustStorePassword(config) },
+    'ldap-truststore': ldapTrustStore(config),
+  };
 }
 
 /** The ports that dfs.http.policy selects. Throws StartRefused. */

@@ -44,8 +44,14 @@ function bindPassword(config: Config): string {
   throw ConfigError.ofSource(ldapBindUser.key, `its password is missing or empty; set ${ldapBindPasswordFile.key}`);
 }
 
+/** The file with the CAs of the LDAP servers. */
+export function ldapTrustStore(config: Config) {
+  const password = () => readFileOf(config, options.ldapTrustStorePasswordFile, passwordIn);
+  return { path: config.get(options.ldapTrustStore), password };
+}
+
 function trustedAuthorities(config: Config): string[] | undefined {
-  const password = readFileOf(config, options.ldapTrustStorePasswordFile, passwordIn);
+  const password = ldapTrustStore(config).password();
   return readFileOf(config, options.ldapTrustStore, (file) => trustedCertificatesOf(file, password));
 }
 

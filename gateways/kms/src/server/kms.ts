@@ -23,6 +23,7 @@ import {
   openAuthenticator,
   openHttpServer,
   spnegoKeytab,
+  trustStoresOf,
   watchDaemonCertificates,
 } from '@rfs/protocol/http';
 import { usesKerberos } from '@rfs/protocol/kerberos';
@@ -117,7 +118,7 @@ async function build(config: Config, env: KmsEnv, lifecycle: Lifecycle): Promise
   const groups = openGroupMapping(config, clock, log);
   const credentials = new Credentials(config, { certificate: watchClusterCertificate(config, env, lifecycle) });
   const certificates = watchDaemonCertificates(config, { clock, log, credentials }, lifecycle);
-  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle);
+  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle, trustStoresOf(config));
   const revocations = watchTokenRevocations(config, { ...env, ...loginAtNamenodes(credentials, user) }, lifecycle);
   const tokens = new KmsDelegationTokens(master, times, clock, revocations);
   const authenticator = openAuthenticator(config, {

@@ -13,6 +13,7 @@ import {
   httpPortsOf,
   openAuthenticator,
   openHttpServer,
+  trustStoresOf,
   watchDaemonCertificates,
 } from '@rfs/protocol/http';
 import { FailedLoginRecorder, openGroupMapping } from '@rfs/protocol/users';
@@ -59,7 +60,7 @@ async function build(config: Config, env: S3GatewayEnv, lifecycle: Lifecycle): P
   const metrics = new Metrics();
   await openProcessMetrics(metrics, lifecycle, clock);
   const certificates = watchDaemonCertificates(config, { clock, log, credentials }, lifecycle);
-  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle);
+  monitorCertificateExpiry(metrics, { certificates, clock, log }, lifecycle, trustStoresOf(config));
   const adminAddress = config.get(options.s3AdminAddress);
   const ports = { http: adminAddress, https: adminAddress };
   const { http, https } = httpPortsOf(config, ports, certificates);

@@ -1,10 +1,15 @@
 import { formatAddress } from '@rfs/base/address';
-import { httpSchemeOf, listEffectiveSettings, namenodeOptions as options } from '@rfs/base/config';
+import {
+  httpSchemeOf,
+  listEffectiveSettings,
+  namenodeOptions as options,
+  storeCertificatePaths,
+} from '@rfs/base/config';
 import { crossSitePolicyFromConfig } from '@rfs/base/http';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { openProcessMetrics } from '@rfs/base/metrics';
 import { monitorCertificateExpiry } from '@rfs/base/tls';
-import { type HttpAuthenticator, openAuthenticator } from '@rfs/protocol/http';
+import { type HttpAuthenticator, openAuthenticator, trustStoresOf } from '@rfs/protocol/http';
 import { internalCallContext } from '../../clients/index.js';
 import { describeRaftGroup } from '../../consensus/peers/index.js';
 import type { AdminApi } from '../../endpoints/index.js';
@@ -34,7 +39,12 @@ export async function openHttpServer(
 ): Promise<ListenAddress> {
   const { config, env, core, running, rpc } = namenode;
   const activity = await openProcessMetrics(core.metrics, lifecycle, env.clock, () => config.get(options.nameDirs));
-  monitorCertificateExpiry(core.metrics, env, lifecycle);
+  const { ca, cert } = storeCertificatePaths(config.get(options.store));
+  monitorCertificateExpiry(core.metrics, env, lifecycle, {
+    ...trustStoresOf(config),
+    'store-ca': { path: ca },
+    store: { path: cert },
+  });
   const started: StartedFeature[] = [];
   const view = createNamenodeStatusView(namenode, activity, () =>
     started.reduce<FeatureStatus>((all, each) => Object.assign(all, each.status?.()), {}),
