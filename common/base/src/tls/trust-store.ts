@@ -43,9 +43,10 @@ export async function prepareTrustStore(file: Buffer, password = ''): Promise<vo
   const pending =
     decoding.get(key) ??
     decodeOnThread(file, password)
-      .catch((error: Error) => error)
+      // An error with a code is from Node.js, which may forbid threads. The caller then decodes the file itself.
+      .catch((error: NodeJS.ErrnoException) => (error.code === undefined ? error : undefined))
       .then((result) => {
-        decoded.set(key, result);
+        if (result !== undefined) decoded.set(key, result);
         decoding.delete(key);
       });
   decoding.set(key, pending);
