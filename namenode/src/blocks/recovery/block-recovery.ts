@@ -9,7 +9,6 @@ import { chooseDatanodeByWeight } from '../datanodes/weights.js';
 import { type BlockMap, LOCATIONS_CONFIRMED_BIT, LOCATIONS_UNCONFIRMED_BIT } from '../map/block-map.js';
 import type { BlockUnderConstruction } from '../map/under-construction.js';
 import type { NamenodeStatus } from '../namenode-status.js';
-import type { PendingDatanodeMessages } from '../reports/pending-messages.js';
 import type { BlockRef, DatanodeRegistration, RandomSource } from '../types.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
 
@@ -24,7 +23,8 @@ interface Deps {
   readonly liveness: DatanodeLiveness;
   readonly datanodes: DatanodeManager;
   readonly map: BlockMap;
-  readonly messages: PendingDatanodeMessages;
+  /** The reports that wait until the log has caught up. */
+  readonly messages: { peek(block: BlockId): readonly { readonly storage: DatanodeStorageInfo }[] };
 }
 
 /** Makes datanodes agree on the length of a block whose writer is gone (lease recovery, truncate). */

@@ -1,4 +1,5 @@
-import { setImmediate } from 'node:timers/promises';
+import { pause } from '@rfs/base/env';
+import { systemClock } from '@rfs/base/system';
 import type { DatanodeStatusSnapshot } from './namenode-view.js';
 
 const DATANODES_PER_SLICE = 100;
@@ -9,6 +10,7 @@ export async function mapInSlices<T>(
   of: (datanode: DatanodeStatusSnapshot) => T,
 ): Promise<T[]> {
   const results: T[] = [];
-  for (const datanode of datanodes) if (results.push(of(datanode)) % DATANODES_PER_SLICE === 0) await setImmediate();
+  for (const datanode of datanodes)
+    if (results.push(of(datanode)) % DATANODES_PER_SLICE === 0) await pause(systemClock, 0);
   return results;
 }

@@ -27,6 +27,8 @@ function firstDamagedOffset({ data, meta }: DiskReplica): number {
   const bytes = Buffer.from(meta.bytes);
   if (bytes.length < META_HEADER_BYTES || bytes.readUInt32BE(3) === 0) return 0;
   const format = { type: bytes[2] as never, bytesPerChecksum: bytes.readUInt32BE(3) };
-  const sums = Buffer.concat([bytes.subarray(META_HEADER_BYTES), Buffer.alloc(data.bytes.length + 4)]);
+  // Missing checksums are zeros.
+  const sums = Buffer.alloc(bytes.length + data.bytes.length);
+  sums.set(bytes.subarray(META_HEADER_BYTES));
   return findBadChunk(format, data.bytes, sums) * format.bytesPerChecksum;
 }
