@@ -192,24 +192,30 @@ export function countOpenDescriptors(pid: number): number {
   return readdirSync(`/proc/${pid}/fd`).length;
 }
 
+/** `rfs up` lists a daemon that it is restarting with the pid 0, which would signal the test's own process group. */
+function signalProcess(pid: number, signal: NodeJS.Signals): void {
+  if (pid <= 0) throw new Error(`${signal} cannot be sent to a daemon that is not running`);
+  process.kill(pid, signal);
+}
+
 /** Kills a process with SIGKILL. */
 export function killHard(pid: number): void {
-  process.kill(pid, 'SIGKILL');
+  signalProcess(pid, 'SIGKILL');
 }
 
 /** Asks a process to shut down. */
 export function requestProcessStop(pid: number): void {
-  process.kill(pid, 'SIGTERM');
+  signalProcess(pid, 'SIGTERM');
 }
 
 /** Stops a process in the middle of its work. Others notice only that it does not respond. */
 export function suspendProcess(pid: number): void {
-  process.kill(pid, 'SIGSTOP');
+  signalProcess(pid, 'SIGSTOP');
 }
 
 /** Lets a stopped process continue. */
 export function resumeProcess(pid: number): void {
-  process.kill(pid, 'SIGCONT');
+  signalProcess(pid, 'SIGCONT');
 }
 
 /** Resolves when `condition` returns true; throws when it still does not after `timeoutMs`. */

@@ -115,7 +115,12 @@ export async function injectNamenodeFaults(
     await pause(2000 + random.below(5000));
     const { namenodes } = cluster.now();
     const serving = await Promise.all(namenodes.map(({ http }) => isHealthy(http)));
-    if (serving.includes(false)) continue;
+    // A namenode may have been started again since it was listed.
+    if (
+      serving.includes(false) ||
+      cluster.now().namenodes.some(({ pid }, at) => pid !== namenodes[at]!.pid || pid === 0)
+    )
+      continue;
     const number = random.below(namenodes.length);
     const { id, pid } = namenodes[number]!;
     if (number < namenodes.length - 1 && random.below(3) > 0) {
