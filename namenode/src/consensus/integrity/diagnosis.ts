@@ -94,7 +94,7 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
     yield [
       MemberCondition.JOURNAL_DAMAGED,
       `The journal of ${name} is damaged at byte ${journalDamage.offset} of ${journalDamage.path}. It drops these entries ` +
-        'as soon as the stores of the namenodes no longer need them. Until then, do not restart it, and start any namenode that is down.',
+        'as soon as the stores of the namenodes no longer need them. Start any namenode that is down.',
     ];
   }
   if (symptoms.keepsRestarting) {

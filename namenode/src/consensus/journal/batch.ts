@@ -38,6 +38,8 @@ export class JournalWriteBatch {
   memberships: MembershipRecord[] = [];
   hardState: HardState | null = null;
   entryCount = 0;
+  /** The lowest index of an entry in the batch; infinite without entries. */
+  firstIndex = Number.POSITIVE_INFINITY;
 
   constructor(capacityBytes: number, frameContentBytes: number) {
     this.writer = new ByteWriter(capacityBytes);
@@ -54,6 +56,7 @@ export class JournalWriteBatch {
     this.memberships = [];
     this.hardState = null;
     this.entryCount = 0;
+    this.firstIndex = Number.POSITIVE_INFINITY;
   }
 
   get bytes(): number {
@@ -74,6 +77,8 @@ export class JournalWriteBatch {
       this.closeRun();
       this.runFirst = entry.index;
       this.runTerm = entry.term;
+      this.firstIndex = Math.min(this.firstIndex, entry.index);
+      this.memberships = this.memberships.filter(({ index }) => index < entry.index);
     }
     this.runLast = entry.index;
     if (entry.kind === LogEntryKind.membership) this.memberships.push({ index: entry.index, data: entry.data });
@@ -85,8 +90,9 @@ export class JournalWriteBatch {
   /**
    * Ends the batch. A hard state is written last, so that it is never on disk without the entries before it.
    * @param before the state of the journal without this batch
+   * @param kept the newest membership entry below `firstIndex`
    */
-  finish(hardState: HardState | null, before: JournalWriteSummary): void {
+  finish(hardState: HardState | null, before: JournalWriteSummary, kept: MembershipRecord | undefined): void {
     const { lastIndex, lastTerm } =
       this.entryCount === 0 ? before : { lastIndex: this.runLast, lastTerm: this.runTerm };
     if (hardState !== null) {
@@ -95,7 +101,9 @@ export class JournalWriteBatch {
       this.frameRecords++;
       this.hardState = hardState;
     }
-    this.closeFrame({ term: Math.max((hardState ?? before).term, lastTerm) as Term, lastIndex, lastTerm });
+    const term = Math.max((hardState ?? before).term, lastTerm) as Term;
+    const membership = (this.memberships.at(-1) ?? kept)?.data ?? new Uint8Array(0);
+    this.closeFrame({ term, lastIndex, lastTerm, membership });
   }
 
   private openFrame(): void {
@@ -105,7 +113,7 @@ export class JournalWriteBatch {
     this.runLast = 0 as LogIndex;
   }
 
-  private closeFrame(summary?: JournalWriteSummary): void {
+  private closeFrame(summary?: JournalWriteSummary & { readonly membership: Uint8Array }): void {
     if (this.frameAt < 0) return;
     this.closeRun();
     endJournalFrame(

@@ -10,7 +10,8 @@ import { JournalExtentIndex } from './extents.js';
 import type { JournalSegmentHeader } from './format.js';
 import { JournalFrameReader } from './frames.js';
 import { type JournalRecordVisitor, visitJournalRecords } from './records.js';
-import { type DetachedSegments, lastValidLogIndexInSegment, type RecoveredJournal } from './recovery.js';
+import { scanIntactEnd } from './intact-end.js';
+import { type DetachedSegments, detachBefore, lastValidLogIndexInSegment, type RecoveredJournal } from './recovery.js';
 import { JournalSegmentContent, type MembershipRecord } from './segment.js';
 
 const MIN_READ_BYTES = 64 << 10;
@@ -47,7 +48,8 @@ export class JournalContents {
     if (recovered === undefined) return;
     this.extents = recovered.newest.extents;
     this.hardState = recovered.newest.lastHardState;
-    const header = this.active!.header;
+    const { header, intactEnd } = this.active!;
+    if (intactEnd !== undefined) this.damaged.set(this.active!, intactEnd.cause);
     this.membershipRecords = [...baseMembership(header), ...recovered.newest.memberships];
   }
 
@@ -124,10 +126,15 @@ export class JournalContents {
   }
 
   /**
-   * Verifies the segments with entries at or after `from` that were not read since startup. Throws JournalCorruption.
+   * Verifies the segments with entries at or after `from` that were not read since startup. If one is damaged, the log
+   * then begins after the damage. Throws JournalCorruption if the entries up to there are not known to be committed.
    */
   verify(from: LogIndex): void {
-    if (from <= this.lastIndex) this.load(Math.max(from, this.firstIndex) as LogIndex);
+    if (from > this.lastIndex) return;
+    const damage = orJournalCorruption(() => this.load(Math.max(from, this.firstIndex) as LogIndex));
+    if (!(damage instanceof JournalCorruption)) return;
+    this.beginAfter(damage);
+    if (this.hardState.commit < this.firstIndex - 1) throw damage;
   }
 
   /**
@@ -179,7 +186,7 @@ export class JournalContents {
    * `index`. Returns the paths of the files to remove.
    */
   dropOldest(index: LogIndex): readonly string[] {
-    if (this.detached !== undefined && index >= this.firstIndex) return this.release([]);
+    if (this.detached?.paths.length && index >= this.firstIndex) return this.release([]);
     if (lastValidLogIndexInSegment(this.segments, 0) >= index) return [];
     const oldest = this.segments.shift()!;
     if (this.loadedFrom === 1) this.loading = undefined;
@@ -206,6 +213,23 @@ export class JournalContents {
   membershipAt(index: LogIndex): MembershipRecord | undefined {
     this.loadMembershipsFor(index);
     return this.membershipRecords.findLast((record) => record.index <= index);
+  }
+
+  /** Loads the intact end of the newest segment that is not loaded, if it has one, and detaches all that precedes. */
+  private beginAfter(damage: JournalCorruption): void {
+    const at = this.loadedFrom - 1;
+    this.damaged.clear();
+    orJournalCorruption(() => {
+      const { segment } = scanIntactEnd(this.segments[at]!, false);
+      this.segments[at] = segment;
+      this.loadSegment(at, Number.POSITIVE_INFINITY);
+      this.damaged.set(segment, damage);
+    });
+    this.detached = detachBefore(this.segments, this.loadedFrom, damage, this.detached);
+    this.loadedFrom = 0;
+    this.findBase();
+    const later = this.membershipRecords.filter(({ index }) => index >= this.firstIndex);
+    this.membershipRecords = [...baseMembership(this.base!), ...later];
   }
 
   private findBase(): void {

@@ -1,6 +1,7 @@
 import { binarySearchFirst } from '@rfs/base/collections';
 import type { DiskFile } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
+import type { JournalCorruption } from './corruption.js';
 import type { JournalSegmentHeader } from './format.js';
 
 /** One file of the journal. */
@@ -14,6 +15,8 @@ export interface JournalSegment {
   reserved: number;
   /** Set by a read that the disk has failed. */
   hasUnreadablePage?: true;
+  /** Set if only the frames from `position` on belong to the log. `header` then describes the log at that position. */
+  readonly intactEnd?: { readonly position: number; readonly cause: JournalCorruption };
 }
 
 export type JournalSegmentFile = Pick<JournalSegment, 'path' | 'file' | 'hasUnreadablePage'>;

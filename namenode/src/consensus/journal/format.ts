@@ -193,7 +193,8 @@ export function writeHardState(writer: ByteWriter, hardState: HardState): void {
 /**
  * Fills in the header of the frame that was started at `at`, and pads the frame. `position` is the frame's future
  * position in the file. `synced` is the length of the file that is known to be durable now. Only the last frame of
- * a write has a `summary`, which identifies the write even if its content is broken.
+ * a write has a `summary`, which identifies the write even if its content is broken. Its `membership` is the data of the
+ * newest membership entry after the write.
  */
 export function endJournalFrame(
   writer: ByteWriter,
@@ -202,7 +203,7 @@ export function endJournalFrame(
   synced: number,
   records: number,
   salt: number,
-  summary: JournalWriteSummary | undefined,
+  summary: (JournalWriteSummary & { readonly membership: Uint8Array }) | undefined,
 ): void {
   const end = writer.offset;
   const contentStart = at + JOURNAL_FRAME_HEADER_BYTES;
@@ -216,7 +217,7 @@ export function endJournalFrame(
   writer.int64(summary?.term ?? 0);
   writer.int64(summary?.lastIndex ?? 0);
   writer.int64(summary?.lastTerm ?? 0);
-  writer.uint32(0);
+  writer.uint32(summary === undefined ? 0 : crc32c(summary.membership));
   writer.uint32(crc32c(writer.buffer.subarray(at, at + JOURNAL_FRAME_HEADER_BYTES - 4), salt));
   writer.offset = end;
   while ((writer.offset - at) % JOURNAL_FRAME_ALIGNMENT !== 0) writer.uint8(0);

@@ -1,7 +1,7 @@
 import { ByteReader } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { JournalLoss } from '../raft/index.js';
+import type { JournalLoss, JournalWriteSummary } from '../raft/index.js';
 import type { JournalSegment } from './extents.js';
 import {
   JOURNAL_FRAME_ALIGNMENT,
@@ -14,6 +14,14 @@ import { readSegmentBytes } from './read.js';
 
 const CHUNK_BYTES = 1 << 20;
 const TWO_32 = 4294967296;
+
+interface FrameHeader {
+  /** All zeros, unless the frame ends a write. */
+  readonly summary: JournalWriteSummary;
+  readonly membershipChecksum: number;
+  /** The position of the next frame. */
+  readonly end: number;
+}
 
 /**
  * Reads the frames of a segment one after another, in large chunks. After `next()` has returned true, the frame's
@@ -94,18 +102,39 @@ export class JournalFrameReader {
       if (bits === 0) continue;
       loss = 'unknown';
       if (this.headerProblem(at) !== undefined) continue;
-      const fields = new ByteReader(this.buffer, at - this.base + 32);
-      const summary = {
-        term: fields.int64() as Term,
-        lastIndex: fields.int64() as LogIndex,
-        lastTerm: fields.int64() as Term,
-      };
-      const end = at + journalFrameBytes(this.view.getUint32(at - this.base + 4));
+      const { summary, end } = this.headerAt(at);
       // A file that ends within the frame may have been truncated by any number of writes.
       if (summary.term > 0 && end <= this.end) loss = summary;
       at = end - JOURNAL_FRAME_ALIGNMENT;
     }
     return loss;
+  }
+
+  /**
+   * Goes to each frame from the current position on whose header is intact, and which ends within the file. Its content
+   * is valid only if `isIntact`.
+   */
+  *intactHeaders(): Generator<FrameHeader & { readonly isIntact: boolean }, void> {
+    while (this.position < this.end) {
+      const header = this.headerProblem(this.position) === undefined ? this.headerAt(this.position) : undefined;
+      if (header !== undefined && header.end <= this.end)
+        yield { ...header, isIntact: this.contentProblem() === undefined };
+      this.position = header?.end ?? this.position + JOURNAL_FRAME_ALIGNMENT;
+    }
+  }
+
+  /** The header must have just passed `headerProblem`. */
+  private headerAt(position: number): FrameHeader {
+    const fields = new ByteReader(this.buffer, position - this.base + 32);
+    return {
+      summary: {
+        term: fields.int64() as Term,
+        lastIndex: fields.int64() as LogIndex,
+        lastTerm: fields.int64() as Term,
+      },
+      membershipChecksum: fields.uint32(),
+      end: position + journalFrameBytes(this.view.getUint32(position - this.base + 4)),
+    };
   }
 
   private headerProblem(position: number): string | undefined {

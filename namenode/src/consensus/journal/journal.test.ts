@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
 import type { LogIndex } from '@rfs/base/ids';
 import { encodeMembership, LogEntryKind, singleNodeMembership } from '../raft/index.js';
-import { JournalCorruption } from './index.js';
+import { type Journal, JournalCorruption } from './index.js';
 import {
   formatJournalEntries,
   JournalHarness,
@@ -183,6 +183,15 @@ describe('overwriting entries and removing old segments', () => {
     }
   });
 
+  test('a membership entry that is replaced within its own write is not valid', () => {
+    const disk = new SimulatedDisk();
+    const { journal } = opened(disk);
+    journal.append([testLogEntry(1, 1), { ...testLogEntry(2, 1), kind: LogEntryKind.membership }], null);
+    journal.append([testLogEntry(2, 2)], null);
+    disk.runAll();
+    assert.deepEqual([journal.memberships, opened(disk).journal.memberships], [[], []]);
+  });
+
   test('whole segments below an index are removed, one per call', () => {
     const disk = new SimulatedDisk();
     const options = { segmentBytes: 4096 + 200 };
@@ -266,7 +275,7 @@ describe('damage and failing disks', () => {
     return { disk, size: journal.sizeBytes };
   }
 
-  test('a broken byte below a synced offset prevents the start, and the error names file and offset', () => {
+  test('a broken byte in an uncommitted entry below a synced offset prevents the start, and the error names file and offset', () => {
     const frame = 4096;
     for (let at = 0; at < 256; at++) {
       const { disk, size } = threeBatches();
@@ -400,6 +409,80 @@ describe('damage and failing disks', () => {
     disk.damage(`${TEST_JOURNAL_DIRECTORY}/${disk.list(TEST_JOURNAL_DIRECTORY).sort()[0]}`, 4096 + 70);
     const again = opened(disk, options).journal;
     assert.throws(() => again.verify(1 as LogIndex), JournalCorruption);
+  });
+
+  describe('damage before the end', () => {
+    const membership = (index: number, term: number, text: string) => ({
+      ...testLogEntry(index, term, text),
+      kind: LogEntryKind.membership,
+    });
+    const committing = (index: number): Write => [[testLogEntry(index, 1)], testHardState(1, 7, index - 1)];
+    const founding: Write = [[membership(1, 1, 'founders')], testHardState(1, 7, 1)];
+    type Write = Parameters<Journal['append']>;
+
+    /** Makes each write on its own, and then flips a bit in each of the texts. */
+    function damaged(writes: readonly Write[], texts: readonly string[], segmentBytes?: number): SimulatedDisk {
+      const disk = new SimulatedDisk();
+      const { journal } = opened(disk, segmentBytes === undefined ? {} : { segmentBytes });
+      for (const write of writes) {
+        journal.append(...write);
+        disk.runAll();
+      }
+      for (const path of disk.list(TEST_JOURNAL_DIRECTORY).map((name) => `${TEST_JOURNAL_DIRECTORY}/${name}`)) {
+        const bytes = readSimulatedFile(disk, path);
+        for (const text of texts) if (bytes.includes(text, 4096)) disk.damage(path, bytes.indexOf(text, 4096));
+      }
+      return disk;
+    }
+
+    test('the log begins after the last damage in any segment, also after a restart, until the damage is dropped', () => {
+      const writes = [founding, ...[2, 3, 4, 5, 6, 7, 8, 9].map(committing)];
+      for (const segmentBytes of [undefined, 4096 + 1, 4096 + 300, 4096 + 700]) {
+        const disk = damaged(writes, ['entry 2', 'entry 5'], segmentBytes);
+        const start = (): Journal => {
+          const { journal } = opened(disk);
+          journal.verify(1 as LogIndex);
+          assert.deepEqual(
+            [formatJournalEntries(journal), journal.term(5 as LogIndex), journal.hardState, journal.loss],
+            [[6, 7, 8, 9].map((index) => `${index}.1:entry ${index}`), 1, testHardState(1, 7, 8), undefined],
+          );
+          assert.equal(Buffer.from(journal.memberships.at(-1)!.data).toString(), 'founders');
+          assert.throws(() => journal.read(5 as LogIndex, 6 as LogIndex, 100), JournalCorruption);
+          return journal;
+        };
+        start().sealDamage();
+        disk.runAll();
+        const journal = start();
+        const { lastIndex } = journal.damage!;
+        while (journal.truncatePrefix((lastIndex + 1) as LogIndex, assert.ifError)) disk.runAll();
+        const again = opened(disk).journal;
+        Array.from(again.scrub());
+        assert.deepEqual([journal.damage, again.damage, again.firstIndex], [undefined, undefined, lastIndex + 1]);
+      }
+    });
+
+    test('the log begins after a later membership if the damage hides one', () => {
+      const change: Write = [[membership(3, 1, 'successors')], null];
+      const disk = damaged([founding, committing(2), change, committing(4)], ['founders']);
+      const { firstIndex, memberships } = opened(disk).journal;
+      assert.deepEqual([firstIndex, memberships.map(({ data }) => `${Buffer.from(data)}`)], [4, ['successors']]);
+    });
+
+    for (const [hidden, ...writes] of [
+      ['the newest membership', [[membership(2, 1, 'damaged')], null], committing(3), committing(4)],
+      ['a vote', [[testLogEntry(2, 2, 'damaged')], testHardState(2, 9, 2)], [[testLogEntry(3, 2)], null]],
+      ['an uncommitted entry', [[testLogEntry(2, 1, 'damaged')], null], [[], testHardState(2, 9, 1)]],
+      [
+        'the removal of a membership',
+        [[membership(2, 1, 'removed')], null],
+        [[testLogEntry(2, 2, 'damaged')], null],
+        [[testLogEntry(3, 2)], testHardState(2, 9, 3)],
+      ],
+    ] satisfies [string, ...Write[]][]) {
+      test(`the start is refused if the damage hides ${hidden}`, () => {
+        assert.throws(() => opened(damaged([founding, ...(writes as Write[])], ['damaged'])), JournalCorruption);
+      });
+    }
   });
 
   test('an unreadable page is recorded as damage, and is dropped with the entries before it', () => {

@@ -205,7 +205,7 @@ export class Journal implements PersistedRaftLog {
     return this.contents.read(from, to, maxBytes);
   }
 
-  /** Checks every durable frame that holds `from` or later entries. Throws JournalCorruption. */
+  /** See `JournalContents.verify`. Only allowed at the start, because it may raise `firstIndex`. */
   verify(from: LogIndex): void {
     this.contents.verify(from);
   }
@@ -332,7 +332,8 @@ export class Journal implements PersistedRaftLog {
     const { lastIndex } = this;
     const { previousIndex, previousTerm } = active.header;
     const lastTerm = lastIndex === previousIndex ? previousTerm : this.term(lastIndex);
-    batch.finish(hardState, { term: this.hardState.term, lastIndex, lastTerm });
+    const membership = this.contents.membershipAt((batch.firstIndex - 1) as LogIndex);
+    batch.finish(hardState, { term: this.hardState.term, lastIndex, lastTerm }, membership);
     this.startedMs = this.clock.monotonicMs();
     this.begin(this.writeFrames);
   }

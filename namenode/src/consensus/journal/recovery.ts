@@ -12,7 +12,8 @@ import {
 } from './format.js';
 import { writeJournalLossMarker } from './loss-marker.js';
 import { readSegmentBytes } from './read.js';
-import { JournalSegmentContent } from './segment.js';
+import { scanIntactEnd } from './intact-end.js';
+import type { JournalSegmentContent } from './segment.js';
 
 /**
  * The segments found in a directory, oldest first, and the content of the newest one. Undefined when there is no
@@ -24,7 +25,7 @@ export interface RecoveredJournal {
   readonly detached: DetachedSegments | undefined;
 }
 
-/** The oldest files of a journal, which a damaged header or a missing part separates from the log. Their entries are committed. */
+/** The oldest files of a journal, which damage separates from the log. The entries before the log are committed. */
 export interface DetachedSegments {
   readonly paths: readonly string[];
   readonly cause: JournalCorruption;
@@ -39,22 +40,22 @@ const UNREADABLE_END =
  * broken last write, which it records as a loss. Throws JournalCorruption with file and offset when durable data is missing or corrupt.
  */
 export function recoverJournal(disk: Disk, directory: string): RecoveredJournal | undefined {
-  const { segments, detached } = openSegments(disk, directory);
-  let active = segments[segments.length - 1];
-  if (active === undefined) return undefined;
-  let newest = new JournalSegmentContent(active);
-  active.end = newest.scan(active.file.size(), true);
-  if (active.hasUnreadablePage && !hasOtherVoters(active, newest))
+  const { segments, detached: unlinked } = openSegments(disk, directory);
+  if (segments.length === 0) return undefined;
+  let newest = scanIntactEnd(segments.at(-1)!, true);
+  let active = newest.segment;
+  if (active.hasUnreadablePage && newest.loss !== undefined && !hasOtherVoters(active, newest))
     throw new JournalCorruption(active.path, active.end, UNREADABLE_END);
   if (newest.loss !== undefined) writeJournalLossMarker(disk, directory, newest.loss);
   if (active.end === JOURNAL_SEGMENT_HEADER_BYTES && segments.length > 1 && !active.header.reset) {
     // The first batch of this segment never became durable. It may have been meant to replace entries of older
     // segments.
     remove(disk, directory, segments.pop()!);
-    active = segments[segments.length - 1]!;
-    newest = new JournalSegmentContent(active);
-    newest.scan(active.end, false);
+    newest = scanIntactEnd(segments.at(-1)!, false);
+    active = newest.segment;
   }
+  const detached = active.intactEnd ? detachBefore(segments, segments.length - 1, active.intactEnd.cause, unlinked) : unlinked;
+  segments[segments.length - 1] = active;
   const isComplete =
     active.end > JOURNAL_SEGMENT_HEADER_BYTES && newest.lastHardState.commit >= segments[0]!.header.previousIndex;
   if (detached !== undefined && !isComplete) throw detached.cause;
@@ -63,6 +64,18 @@ export function recoverJournal(disk: Disk, directory: string): RecoveredJournal 
   disk.syncDirectorySync(directory);
   removeObsolete(disk, directory, segments);
   return { segments, newest, detached };
+}
+
+/** Takes the first `count` of the segments out of the array, closes them, and adds them to those that are `detached`. */
+export function detachBefore(
+  segments: JournalSegment[],
+  count: number,
+  cause: JournalCorruption,
+  detached: DetachedSegments | undefined,
+): DetachedSegments {
+  const older = segments.splice(0, count);
+  for (const { file } of older) file.close();
+  return { paths: [...(detached?.paths ?? []), ...older.map(({ path }) => path)], cause };
 }
 
 function hasOtherVoters({ header }: JournalSegment, { memberships }: JournalSegmentContent): boolean {

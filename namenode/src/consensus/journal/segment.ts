@@ -21,7 +21,8 @@ export class JournalSegmentContent implements JournalRecordVisitor {
   memberships: MembershipRecord[] = [];
   /** The broken write at which `scan` has ended the segment, if any. */
   loss: JournalLoss | undefined;
-  private readonly segment: JournalSegment;
+  readonly segment: JournalSegment;
+  private readonly start: number;
   private readonly records = new ByteReader(new Uint8Array(0));
   private lastIndex: LogIndex;
   private runFirst = 0 as LogIndex;
@@ -31,17 +32,18 @@ export class JournalSegmentContent implements JournalRecordVisitor {
 
   constructor(segment: JournalSegment) {
     this.segment = segment;
+    this.start = segment.intactEnd?.position ?? JOURNAL_SEGMENT_HEADER_BYTES;
     this.lastHardState = segment.header.hardState;
     this.lastIndex = segment.header.previousIndex;
   }
 
   /**
-   * Reads all frames below `end` and returns the end of the last good frame. With `cutTail`, a broken frame ends the
+   * Reads all frames and returns the end of the last good frame. With `cutTail`, a broken frame ends the
    * segment if no later frame proves that it was durable. In all other cases a broken frame is corruption.
    */
-  scan(end: number, cutTail: boolean): number {
-    const { path } = this.segment;
-    const reader = new JournalFrameReader(this.segment, JOURNAL_SEGMENT_HEADER_BYTES, end);
+  scan(cutTail: boolean): number {
+    const { path, end } = this.segment;
+    const reader = new JournalFrameReader(this.segment, this.start, end);
     while (reader.next()) this.frame(reader);
     if (reader.broken === '') return reader.position;
     const broken = reader.broken;
@@ -61,7 +63,7 @@ export class JournalSegmentContent implements JournalRecordVisitor {
    */
   readOn(maxBytes: number): boolean {
     const { path, end } = this.segment;
-    this.reader ??= new JournalFrameReader(this.segment, JOURNAL_SEGMENT_HEADER_BYTES, end);
+    this.reader ??= new JournalFrameReader(this.segment, this.start, end);
     const { reader } = this;
     const limit = reader.position + maxBytes;
     while (reader.next()) {

@@ -20,7 +20,7 @@ export {
   FIRST_MEMBER_ID,
   hasOtherNamenodeIn,
   isSoleVoterIn,
-  readJournalRoster,
+  readJournalRoster, reportStoreBehindJournal,
 } from './start.js';
 export type {
   Defer,

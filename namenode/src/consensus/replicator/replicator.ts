@@ -95,7 +95,10 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     const { disk, directory, random, clock, applier, observer, defer, peers } = options;
     const { segmentBytes, writeBytes, fullRetryMs, maxJournalBytes } = this.limits;
     this.journal = Journal.open({ disk, directory, random, clock, observer: this, segmentBytes, writeBytes });
-    applier.opened?.(Math.max(this.journal.hardState.commit, this.journal.firstIndex - 1) as LogIndex, this.journal);
+    const { commit } = this.journal.hardState;
+    // Damage may move the start of the log, with which the applier compares its state.
+    this.journal.verify(((options.isJournalNode === true ? commit : applier.appliedIndex) + 1) as LogIndex);
+    applier.opened?.(Math.max(commit, this.journal.firstIndex - 1) as LogIndex, this.journal);
     this.loop = new ApplyLoop(applier, this, clock, defer, observer, this.limits);
     this.installer = new RaftSnapshotInstaller(options.transfer, this.journal, this.loop, this);
     this.spaceGuard = new DiskSpaceGuard(

@@ -1,5 +1,6 @@
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
+import { StoreCorruption } from '@rfs/base/store';
 import { type Journal, JournalCorruption, journalHasEntry, orJournalCorruption } from '../journal/index.js';
 import {
   decodeMembership,
@@ -13,7 +14,7 @@ import {
 } from '../raft/index.js';
 import { decodeRoster, type MemberRoster } from './members/roster.js';
 import type { ReplicatorOptions } from './options.js';
-import type { Defer, LogApplier } from './types.js';
+import type { Defer, LogApplier, StartupJournalView } from './types.js';
 
 /** The Raft id of the member that creates a cluster. Members that join get other ids. */
 export const FIRST_MEMBER_ID = 1;
@@ -45,6 +46,16 @@ export function hasOtherNamenodeIn(journal: Pick<Journal, 'memberships' | 'owner
   return (
     readJournalRoster(journal)?.members.some(({ id, role }) => role === 'namenode' && others.includes(id)) === true
   );
+}
+
+/** Reports a store from which the journal does not continue as damaged, if another namenode can replace it. */
+export function reportStoreBehindJournal(
+  store: { report(damage: StoreCorruption): void },
+  appliedIndex: number,
+  journal: StartupJournalView,
+): void {
+  if (appliedIndex < journal.firstIndex - 1 && hasOtherNamenodeIn(journal))
+    store.report(new StoreCorruption('it is older than the journal'));
 }
 
 /**

@@ -157,6 +157,7 @@ function checkJournal(journal: Journal, directory: string, state: StoreLogPositi
   const { firstIndex, lastIndex } = journal;
   const clusterId = readJournalRoster(journal)?.clusterId;
   if (state.index === 0 ? firstIndex <= 1 : journalHasEntry(journal, state) && clusterId === state.clusterId) return;
+  if (journal.damage !== undefined && state.index < firstIndex - 1) throw journal.damage.cause;
   throw new StartRefused(
     `the old store holds cluster ${state.clusterId} up to log entry ${state.index}, which is not in the journal in ${directory} ` +
       `(cluster ${clusterId ?? 'none'}, entries ${firstIndex} to ${lastIndex}). Check ${options.store.key}, and run this ` +

@@ -11,6 +11,7 @@ import {
   hasOtherNamenodeIn,
   type LogApplier,
   readJournalRoster,
+  reportStoreBehindJournal,
   type StartupJournalView,
 } from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
@@ -56,10 +57,8 @@ function applierOf(machine: StateMachine, store: ReplaceableLmdbStore, onBatch: 
     },
     opened: (_committed, journal) => {
       checkBelongsTo(journal, machine, store.directory);
-      if (!hasOtherNamenodeIn(journal)) return;
-      if (machine.appliedIndex < journal.firstIndex - 1)
-        store.report(new StoreCorruption('it is older than the journal'));
-      unusable = store.damage;
+      reportStoreBehindJournal(store, machine.appliedIndex, journal);
+      if (hasOtherNamenodeIn(journal)) unusable = store.damage;
     },
     applyBatch: (entries, results) => {
       machine.applyBatch(entries, results);

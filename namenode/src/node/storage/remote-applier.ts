@@ -53,7 +53,7 @@ export interface RemoteStoreApplierDeps {
  */
 export class RemoteStoreApplier implements LogApplier {
   /** The last entry that was applied or skipped. */
-  appliedIndex = 0 as LogIndex;
+  appliedIndex: LogIndex;
   private readonly deps: RemoteStoreApplierDeps;
   private readonly prefetcher: CommandRowPrefetcher;
   /** The state is known to belong to the group's log. */
@@ -77,6 +77,7 @@ export class RemoteStoreApplier implements LogApplier {
 
   constructor(deps: RemoteStoreApplierDeps) {
     this.deps = deps;
+    this.appliedIndex = deps.machine.appliedIndex as LogIndex;
     this.prefetcher = new CommandRowPrefetcher(deps.machine.tree, deps.store.misses);
   }
 
@@ -91,7 +92,7 @@ export class RemoteStoreApplier implements LogApplier {
     if (index !== head.index) throw incomplete(index, head.index);
     const ours = readJournalRoster(journal)?.clusterId;
     if (ours && clusterId && ours !== clusterId) throw otherCluster(clusterId, ours);
-    if (index < journal.firstIndex - 1) throw tooOld(index, journal.firstIndex);
+    if (index < journal.firstIndex - 1) throw journal.damage?.cause ?? tooOld(index, journal.firstIndex);
     const isSoleVoter = journal.memberships.length === 0 ? this.deps.isAlone : isSoleVoterIn(journal);
     // Such a journal is rejected by `checkSoleVoterJournalIntact`, and its member then joins the others again.
     const isReplaced = !this.deps.isAlone && journal.loss === 'unknown';

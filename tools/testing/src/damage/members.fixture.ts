@@ -121,6 +121,11 @@ export function corruptTextInFile(path: string, text: string): void {
   for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1)) flipBit(path, at + text.length - 1);
 }
 
+/** Flips a bit in the header of a segment. No member starts from a journal whose newest segment has this damage. */
+export function corruptSegmentHeader(path: string): void {
+  flipBit(path, 30);
+}
+
 /** The end of the key of an entry in the root directory, whose inode id is 0x4001. */
 export const rootEntryKeySuffix = (name: string): string => `\0\x40\x01${name}`;
 

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { fetchRaftMembers, requestProcessStop, until } from '../cluster/index.js';
 import {
   CorruptibleMember,
+  corruptSegmentHeader,
   corruptTextInFile,
   makeUnreadable,
   readErrorEnvironment,
@@ -31,6 +32,21 @@ for (const namenodes of ['1', '3', '2+1']) {
     if (namenodes === '1') assert.match(readdirSync(members[0]!.nameDirectory).join(), /checkpoint-\d/);
     await restartAll('SIGKILL');
     await rfs('fs -mv /ledger /renamed');
+    assert.ok(!members.some(({ nameDirectory }) => existsSync(join(nameDirectory, 'damaged'))));
+  });
+
+  test(`all of ${namenodes} members start from journals with damage in entries that their stores have`, async (t) => {
+    const { members, rfs, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', namenodes);
+    await untilHealthy();
+    for (const path of ['/ledger', '/later', '/last']) await rfs(`fs -mkdir ${path}`);
+    await untilHealthy();
+    await Promise.all(members.map((member) => member.stop()));
+    const paths = members.map(({ segments }) => segments.at(-1)!);
+    for (const path of paths) corruptTextInFile(path, '/ledger');
+    for (const member of members) member.start();
+    await untilHealthy();
+    await until('the segments are removed', () => !paths.some(existsSync));
+    await rfs('fs -mv /ledger /later /last');
     assert.ok(!members.some(({ nameDirectory }) => existsSync(join(nameDirectory, 'damaged'))));
   });
 }
@@ -69,20 +85,40 @@ test('/jmx works with a damaged row, and a namenode that cannot roll back a chan
   assert.equal(await second.caller.exists('/renamed'), true);
 });
 
+test('a majority starts from journals with damage in entries that their stores lack', async (t) => {
+  const { members, rfs, untilHealthy } = await startCorruptibleMembers(
+    t,
+    '--namenodes',
+    '3',
+    '-Drfs.namenode.store.flush-interval=1h',
+  );
+  await untilHealthy();
+  for (const path of ['/ledger', '/later', '/last']) {
+    await rfs(`fs -mkdir ${path}`);
+    for (const { caller } of members) assert.equal(await caller.exists(path), true);
+  }
+  await Promise.all(members.map((member) => member.stop('SIGKILL')));
+  for (const { segments } of members.slice(1)) corruptTextInFile(segments.at(-1)!, '/ledger');
+  for (const member of members) member.start();
+  await untilHealthy();
+  for (const { caller } of members) assert.equal(await caller.exists('/ledger'), true);
+  for (const { process } of members.slice(1)) assert.match(process!.log, /older than the journal/);
+});
+
 test('a member whose configuration names no other members replaces its journal', async (t) => {
-  const { members, rfs, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', '3');
+  const { members, untilHealthy } = await startCorruptibleMembers(t, '--namenodes', '3');
   const [victim] = members as [CorruptibleMember];
   await untilHealthy();
-  await restartWithDamagedJournal(victim, rfs, '-D', `rfs.raft.peers=${victim.described.rpc}`);
+  await restartWithDamagedJournal(victim, '-D', `rfs.raft.peers=${victim.described.rpc}`);
   await untilHealthy();
   assert.ok(existsSync(join(victim.nameDirectory, 'damaged/journal')));
 });
 
 test('a member that waits for a leader to replace its journal obeys SIGTERM', async (t) => {
-  const { members, rfs } = await startCorruptibleMembers(t, '--namenodes', '3');
+  const { members } = await startCorruptibleMembers(t, '--namenodes', '3');
   const [victim] = members as [CorruptibleMember];
   await members[1]!.stop();
-  await restartWithDamagedJournal(victim, rfs);
+  await restartWithDamagedJournal(victim);
   await until('it waits', () => victim.process!.log.includes('waiting for a leader'));
   requestProcessStop(victim.pid);
   await until('it has exited', () => victim.process!.isGone);
@@ -92,7 +128,7 @@ test('a spare replaces its journal', async (t) => {
   const settings = ['acts=always', 'stabilization-window=2s', 'dead-member=4s'].map(
     (each) => `-Drfs.federation.controller.${each}`,
   );
-  const { cluster, members, rfs, byRole } = await startCorruptibleMembers(
+  const { cluster, members, byRole } = await startCorruptibleMembers(
     t,
     '--namenodes',
     '3',
@@ -108,21 +144,13 @@ test('a spare replaces its journal', async (t) => {
   await lost.stop();
   await until('the spare votes', async () => (await votingId()) !== undefined);
   const before = await votingId();
-  await restartWithDamagedJournal(spare, rfs);
+  await restartWithDamagedJournal(spare);
   await until('it votes under a new id', async () => ((await votingId()) ?? before) !== before);
 });
 
-async function restartWithDamagedJournal(
-  victim: CorruptibleMember,
-  rfs: (line: string) => Promise<string>,
-  ...words: string[]
-): Promise<void> {
-  for (const path of ['/ledger', '/later']) {
-    await rfs(`fs -mkdir ${path}`);
-    assert.equal(await victim.caller.exists(path), true);
-  }
+async function restartWithDamagedJournal(victim: CorruptibleMember, ...words: string[]): Promise<void> {
   await victim.stop();
-  corruptTextInFile(victim.segments.at(-1)!, '/ledger');
+  corruptSegmentHeader(victim.segments.at(-1)!);
   victim.start({}, ...words);
 }
 

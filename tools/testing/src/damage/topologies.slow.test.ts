@@ -9,6 +9,7 @@ import { RFS_PROGRAM_PATH, until } from '../cluster/index.js';
 import { TestPostgresServer } from '../formats/postgres.js';
 import {
   type CorruptibleMember,
+  corruptSegmentHeader,
   corruptTextInFile,
   flipBit,
   rootEntryKeySuffix,
@@ -27,7 +28,7 @@ test('a sole namenode rebuilds its store, also after a restore, and drops a brok
   assert.match(rebuilt.log, /rebuilt from the journal/);
 
   await sole.stop();
-  corruptTextInFile(sole.segments.at(-1)!, '/ledger');
+  corruptSegmentHeader(sole.segments.at(-1)!);
   await sole.start().ended;
   assert.match(sole.process!.log, /is damaged at byte.*restore --in-place/);
   rmSync(join(sole.nameDirectory, 'journal'), { recursive: true });
@@ -149,7 +150,7 @@ test('two namenodes with a journal node repair damage, and leave a state mismatc
   follower.start();
   await untilHealthy();
   await journalNode.stop();
-  corruptTextInFile(journalNode.segments.at(-1)!, '/ledger');
+  corruptSegmentHeader(journalNode.segments.at(-1)!);
   journalNode.start();
   await untilHealthy();
 });

@@ -403,8 +403,7 @@ export class Nemesis {
     const path = paths.at(-1 - this.random.below(2)) ?? paths[0]!;
     const room = disk.open(path).size() - UNPROVEN_BYTES - SEGMENT_HEADER_BYTES;
     if (room > 0) {
-      member.corrupted = true;
-      member.hasLostWrites = true;
+      member.damagedPath = path;
       disk.damage(path, SEGMENT_HEADER_BYTES + this.random.below(room), 1 << this.random.below(8));
     }
     this.world.crash(member, 100 + this.random.below(3000));

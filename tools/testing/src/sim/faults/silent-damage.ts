@@ -33,7 +33,7 @@ export function makeJournalUnreadable(member: SimMember, random: Random): void {
   const size = disk.open(path).size();
   if (size === 0) return;
   disk.makeUnreadable(path, random.below(size));
-  member.unreadablePath = path;
+  member.damagedPath = path;
   if (random.below(2) === 0) running.process.run(() => running.integrity.scrubber.force());
 }
 

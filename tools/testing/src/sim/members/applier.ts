@@ -1,6 +1,6 @@
 import type { Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { LogApplier } from '@rfs/namenode/consensus/replicator';
+import { type LogApplier, reportStoreBehindJournal } from '@rfs/namenode/consensus/replicator';
 import type { CommittedEntry, StateMachine } from '@rfs/namenode/namespace';
 import type { VerifiedStore } from '@rfs/namenode/store';
 import type { SimMember, SimWorld } from '../world/types.js';
@@ -25,7 +25,13 @@ export function createLogApplier(
     get appliedTerm(): Term {
       return machine.appliedTerm as Term;
     },
-    unusable: store.damage,
+    get unusable() {
+      return store.damage;
+    },
+    opened: (_committed, journal) => {
+      if (journal.damage !== undefined) world.hasSpoiledStore = true;
+      reportStoreBehindJournal(store, machine.appliedIndex, journal);
+    },
     congested: false,
     applyBatch: (entries, results) => {
       if (random.below(REOPENED_ONE_IN) === 0 && !store.engine.isSpoiled) reloadStateMachine(store, machine);

@@ -72,7 +72,7 @@ export class SimMemberMachine implements SimMember {
   /** The journal of a journal node that joined late begins after this index: the others had no older entries. */
   private journalBegan = 0;
   corrupted = false;
-  unreadablePath: string | undefined;
+  damagedPath: string | undefined;
   hasLostWrites = false;
   private readonly history = {
     current: EMPTY_INTEGRITY_HISTORY,
@@ -129,11 +129,11 @@ export class SimMemberMachine implements SimMember {
     const { running } = this;
     const isSpoiled =
       this.image.isSpoiled || running?.store.isSpoiled === true || running?.integrity.isTrusted === false;
-    return this.corrupted || this.hasLostWrites || this.hasUnreadableSegment || isSpoiled;
+    return this.corrupted || this.hasLostWrites || this.hasDamagedSegment || isSpoiled;
   }
 
-  private get hasUnreadableSegment(): boolean {
-    return this.unreadablePath !== undefined && (this.disk.stopped || this.disk.exists(this.unreadablePath));
+  private get hasDamagedSegment(): boolean {
+    return this.damagedPath !== undefined && (this.disk.stopped || this.disk.exists(this.damagedPath));
   }
 
   get isOn(): boolean {
@@ -144,7 +144,6 @@ export class SimMemberMachine implements SimMember {
     const { world } = this;
     const process = new SimProcess(world.scheduler, this.clock, (work) => this.guard(process, work));
     this.process = process;
-    this.hasLostWrites ||= this.hasUnreadableSegment;
     world.raftChecker.forget(this.id);
     this.guard(process, () => {
       world.bugHooks.beforeStart?.(this);
@@ -177,7 +176,7 @@ export class SimMemberMachine implements SimMember {
     this.imageDirectory = '';
     this.journalBegan = 0;
     this.corrupted = false;
-    this.unreadablePath = undefined;
+    this.damagedPath = undefined;
     this.hasLostWrites = false;
     this.history.current = EMPTY_INTEGRITY_HISTORY;
   }
@@ -327,6 +326,7 @@ export class SimMemberMachine implements SimMember {
       scrubIntervalMs: SCRUB_MS,
       details: () => ({}),
     });
+    this.hasLostWrites ||= this.hasDamagedSegment && replicator.loss !== undefined;
     // After a mere power cut, a true sole voter would need `rfs restore --in-place`, which is not simulated.
     if (this.hasLostWrites && replicator.isSoleVoter) {
       this.corrupted ||= replicator.loss === 'unknown';
@@ -448,7 +448,7 @@ export class SimMemberMachine implements SimMember {
       const { name, message } = error as Error;
       if (error instanceof InvariantViolation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
-      else if (name === 'JournalCorruption' && (this.corrupted || (this.hasUnreadableSegment && !this.running)))
+      else if (name === 'JournalCorruption' && (this.corrupted || (this.hasDamagedSegment && !this.running)))
         world.operator.lost(this);
       else throw new InvariantViolation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
     }
@@ -460,7 +460,7 @@ export class SimMemberMachine implements SimMember {
     assertInvariant(
       expected ||
         (error instanceof StoreCorruption && error.isTotal && this.running?.replicator.isSoleVoter === true) ||
-        (error.name === 'JournalCorruption' && (this.corrupted || this.hasUnreadableSegment)),
+        (error.name === 'JournalCorruption' && (this.corrupted || this.hasDamagedSegment)),
       'fatal',
       () => `${this.id}: ${error.stack}`,
     );
@@ -499,8 +499,8 @@ export class SimMemberMachine implements SimMember {
    * still need; entries before the beginning of its journal are excepted.
    */
   private checkRetention({ firstIndex, membership, journalChecks }: RaftReplicator): void {
-    // An unreadable header hides the entries up to the end of its segment. They are checked once they are dropped.
-    if (journalChecks.damage?.lastIndex === firstIndex - 1) return;
+    // Damage hides the entries before it. They are checked once they are dropped.
+    if (journalChecks.damage !== undefined) return;
     for (const member of this.world.members) {
       if (member.isJournalNode || membership === undefined || !this.world.surelyVotes(member.id)) continue;
       const what = (): string => `${this.id} keeps entries from ${firstIndex}, ${member.id} has no more than ${reach}`;

@@ -152,8 +152,8 @@ export interface SimMember {
   running: VolatileMemberState | undefined;
   /** The journal cannot be trusted any more, so the member must come back with a new identity. */
   corrupted: boolean;
-  /** The last segment in which a fault has made a byte unreadable. */
-  unreadablePath: string | undefined;
+  /** The last segment in which a fault has made a byte wrong or unreadable. */
+  damagedPath: string | undefined;
   /** A fault has taken durable writes from the journal, and the member has not recovered yet. */
   hasLostWrites: boolean;
   /** True while its journal or its store has any damage. */
