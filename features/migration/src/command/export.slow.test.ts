@@ -54,16 +54,34 @@ test('an export after a crash has what only the journal has, can be repeated, an
   assert.match((await namenode('--export', '--force')).err, /Apache has reached transaction 1000/);
 });
 
-test('a member of a group is exported only after all have stopped, and without safe mode only with --force', async (t) => {
-  const { cluster, namenode, kill, current } = await start(t, '--namenodes', '3');
+test('a member of a group is exported only after all have stopped, and only with --force', async (t) => {
+  const { cluster, rfs, namenode, kill, current } = await start(t, '--namenodes', '3');
   const { namenodes } = cluster.description;
+  assert.equal((await rfs('dfsadmin', '-safemode', 'enter')).code, 0);
   await kill(namenodes.slice(0, 1));
   assert.match((await namenode('--export', '--force')).err, /the rfs namenode .* is running/);
   await kill(namenodes.slice(1));
   const { code, out } = await namenode('--export');
-  assert.match(out, /may lack the latest changes\.\n {2}remedy: rfs dfsadmin -safemode enter/);
+  assert.match(out, /has other voters.*\n {2}remedy: rfs haadmin -remove NAME/);
   assert.deepEqual([code, existsSync(current)], [1, false]);
   assert.equal((await namenode('--export', '--force')).code, 0);
+});
+
+test('the members that were removed before an export elect no leader when they start again', async (t) => {
+  const { cluster, rfs, namenode, kill } = await start(t, '--namenodes', '3');
+  const [first, ...others] = cluster.description.namenodes;
+  const removals = others.map(({ id }) => `haadmin -remove ${id}`);
+  for (const command of [`haadmin -transfer ${first!.id}`, 'dfsadmin -safemode enter', ...removals]) {
+    const { code, err } = await rfs(...command.split(' '));
+    assert.equal(code, 0, `${command}: ${err}`);
+  }
+  await kill();
+  assert.match((await namenode('--export')).out, /^Wrote 1 inodes/m);
+  const restarted = others.map(({ dir }) => new NamenodeProcess(['--conf', join(dir, 'conf')]));
+  t.after(() => Promise.all(restarted.map((process) => process.end('SIGKILL'))));
+  await Promise.all(restarted.map((process) => process.rpc()));
+  assert.notEqual((await rfs('haadmin', '-transitionToActive', others[0]!.id)).code, 0);
+  for (const { log } of restarted) assert.doesNotMatch(log, /the group has a leader/);
 });
 
 test('replicas that were left compressed stop an export, although no path has compression', async (t) => {

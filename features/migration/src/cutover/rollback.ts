@@ -20,11 +20,11 @@ import { checkRfsStopped } from '../apache/storage/index.js';
 import type { RollbackObstacle, SavedImage } from '../export/index.js';
 import { datanodesWithCompressedReplicas } from '../server/compressed-replicas.js';
 
-/** Only in safe mode does a member know that the others have no later change. */
-const NOT_IN_SAFE_MODE: RollbackObstacle = {
+/** The export marks only its own directories. Raft keeps removed members from electing a leader. */
+const HAS_OTHER_VOTERS: RollbackObstacle = {
   severity: 'problem',
-  text: 'This namenode belongs to a Raft group that was not stopped in safe mode. It may lack the latest changes.',
-  remedy: 'rfs dfsadmin -safemode enter',
+  text: 'The Raft group has other voters. They may have later changes, and could serve alongside Apache if they start again.',
+  remedy: 'rfs haadmin -remove NAME, for each other namenode and journal node',
   losses: [],
 };
 
@@ -64,8 +64,7 @@ export async function exportToApache(
     const layout = requestedLayout ?? readMigrationTrial(namespace.tree.store)?.layoutVersion ?? NEWEST_LAYOUT_VERSION;
     const target = { layout, scratchDirectory: directories.first };
     const federation = checkOneNameservice(namespace.tree);
-    const mayLag = !isSoleVoter && !namespace.state.safeMode;
-    const general = [...(federation ? [federation] : []), ...(mayLag ? [NOT_IN_SAFE_MODE] : [])];
+    const general = [...(federation ? [federation] : []), ...(isSoleVoter ? [] : [HAS_OTHER_VOTERS])];
     const compressing = [...datanodesWithCompressedReplicas(directories.first).values()];
     const obstacles = [...general, ...findRollbackObstacles(namespace.tree, target, compressing)];
     const losses = obstacles.flatMap((obstacle) => obstacle.losses);

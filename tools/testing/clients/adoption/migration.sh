@@ -187,6 +187,7 @@ roll_back() {
   eventually listens "${journal_ports[0]}"
   must "$rfs" dfsadmin -safemode enter
   if is_active nn1; then first=nn1 second=nn2; else first=nn2 second=nn1; fi
+  for member in jn1 $second; do must "$rfs" haadmin -remove "$member"; done
   stop TERM jn1 $second $first
   must on $first "$rfs" namenode --export --dry-run
   must on $first "$rfs" namenode --export

@@ -104,6 +104,7 @@ same "$("$rfs" fs -cat /data/{rewritten,deleted,objects/b} | digest)" "$( (echo 
 contents > before
 
 "$rfs" dfsadmin -safemode enter > /dev/null
+{ "$rfs" haadmin -transfer nn1; "$rfs" haadmin -remove nn2; } > /dev/null
 stop TERM nn1 nn2
 refused "the dry run of the export names the retained file" '"kind":"lost","path":"/data/late"' "$rfs" namenode --export --dry-run --json
 "$rfs" namenode --export --force > exported 2>&1 || wrong "the export: $(cat exported)"
