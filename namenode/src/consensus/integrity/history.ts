@@ -3,7 +3,7 @@ import type { PeerId } from '../raft/index.js';
 /** The progress of an unfinished scrub. Its position in the store is recorded there. */
 export interface ScrubProgress {
   startMs: number;
-  /** See `Journal.scrub`. It is 0 when the journal has been read. */
+  /** See `Journal.scrub`. It is 0 when the journal and the checkpoint have been read. */
   segment?: number | undefined;
   /** The time that the rows verified so far need at the rate of a periodic scrub. */
   workMs: number;

@@ -35,6 +35,8 @@ export interface IntegrityMonitoredState {
   readonly isShared: boolean;
   /** Begins to make the applied entries up to `index` durable, also in the checkpoints, and then to call `compactBelow`. */
   readonly persist: (index: number) => void;
+  /** Verifies the local checkpoint, if there is one, in steps. A damaged one is replaced. */
+  readonly scrubCheckpoint?: () => Iterable<void>;
   /** Called when `IntegrityMonitor.isTrusted` changes. */
   readonly onTrustChanged: (isTrusted: boolean) => void;
 }
@@ -94,6 +96,7 @@ export class IntegrityMonitor {
       store: state?.store,
       isShared: this.isShared,
       journal: replicator.journalChecks,
+      scrubCheckpoint: state?.scrubCheckpoint,
       history,
       intervalMs: deps.scrubIntervalMs,
       clock,

@@ -19,6 +19,8 @@ export interface MetadataScrubberDeps {
   readonly isShared: boolean;
   /** It records its own damage too. */
   readonly journal: Pick<Journal, 'scrub' | 'damage'>;
+  /** See `IntegrityMonitoredState.scrubCheckpoint`. */
+  readonly scrubCheckpoint?: (() => Iterable<void>) | undefined;
   readonly history: IntegrityHistoryStore;
   readonly intervalMs: number;
   readonly clock: Clock;
@@ -26,7 +28,7 @@ export interface MetadataScrubberDeps {
   readonly onFinished: () => void;
 }
 
-/** Reads a member's whole journal and store in the background, to find damage before anything depends on it. */
+/** Reads a member's whole journal, checkpoint and store in the background, to find damage before anything depends on it. */
 export class MetadataScrubber {
   private readonly deps: MetadataScrubberDeps;
   private readonly misses: RowMissScope;
@@ -108,21 +110,22 @@ export class MetadataScrubber {
     this.stop();
     this.round = round;
     this.share = share;
-    this.schedule(round, this.readJournal(round), 0);
+    this.schedule(round, this.readFiles(round), 0);
   }
 
-  private schedule(round: ScrubProgress, journal: Generator<void, void>, pauseMs: number): void {
+  private schedule(round: ScrubProgress, files: Generator<void, void>, pauseMs: number): void {
     this.timer = this.deps.clock.setTimer(pauseMs, () => {
       this.timer = undefined;
-      this.step(round, journal);
+      this.step(round, files);
     });
   }
 
-  private *readJournal(round: ScrubProgress): Generator<void, void> {
+  private *readFiles(round: ScrubProgress): Generator<void, void> {
     for (const segment of this.deps.journal.scrub(round.segment)) {
       round.segment = segment;
       yield;
     }
+    if (round.segment !== 0) yield* this.deps.scrubCheckpoint?.() ?? [];
     round.segment = 0;
   }
 
@@ -138,13 +141,13 @@ export class MetadataScrubber {
     return isFinished;
   }
 
-  private step(round: ScrubProgress, journal: Generator<void, void>): void {
+  private step(round: ScrubProgress, files: Generator<void, void>): void {
     const { store, clock } = this.deps;
     const startMs = clock.monotonicMs();
-    const result = journal.next().done && this.misses.orMiss(() => this.readRows(round));
+    const result = files.next().done && this.misses.orMiss(() => this.readRows(round));
     if (store?.damage !== undefined) this.round = undefined;
-    else if (result instanceof RowMiss) this.schedule(round, journal, MAX_PAUSE_MS);
-    else if (!result) this.schedule(round, journal, this.chargeStep(round, clock.monotonicMs() - startMs));
+    else if (result instanceof RowMiss) this.schedule(round, files, MAX_PAUSE_MS);
+    else if (!result) this.schedule(round, files, this.chargeStep(round, clock.monotonicMs() - startMs));
     else this.finish(round);
   }
 

@@ -46,7 +46,7 @@ export interface StateReplication {
 }
 
 /** What a namenode has, and a journal node lacks. */
-export interface MemberState extends Pick<IntegrityMonitoredState, 'store' | 'persist'> {
+export interface MemberState extends Pick<IntegrityMonitoredState, 'store' | 'persist' | 'scrubCheckpoint'> {
   readonly machine: { readonly appliedIndex: number; readonly groupId: string };
   readonly blocks: Pick<BlockManager, 'parityScan' | 'suspendsDeletions'>;
   readonly replication: StateReplication;

@@ -138,3 +138,17 @@ test('a checkpoint is due at once if the journal is damaged after the last one',
   assert.deepEqual(await runAt(3), [3, 'checkpoint-3-0a']);
   assert.deepEqual(await runAt(4), [3, 'checkpoint-3-0a']);
 });
+
+test('a scrub has a damaged or missing checkpoint replaced, and keeps an intact one', async (t) => {
+  const { first, checkpointer, runAt } = soleNamenode(t, 3);
+  const scrubAndRunAt = (index: number) => {
+    Array.from(checkpointer.scrubLocal());
+    return runAt(index);
+  };
+  await runAt(2);
+  assert.deepEqual(await scrubAndRunAt(3), [2, 'checkpoint-2-0a']);
+  truncateSync(join(first, 'checkpoint-2-0a', LMDB_FILE), 100);
+  assert.deepEqual(await scrubAndRunAt(4), [4, 'checkpoint-4-0a']);
+  rmSync(join(first, 'checkpoint-4-0a', LMDB_FILE));
+  assert.deepEqual(await scrubAndRunAt(5), [5, 'checkpoint-5-0a']);
+});

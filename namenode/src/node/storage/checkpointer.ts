@@ -1,9 +1,9 @@
 import { basename, join } from 'node:path';
-import { type Clock, type Disk, PeriodicTask } from '@rfs/base/env';
+import { type Clock, type Disk, type DiskFile, PeriodicTask } from '@rfs/base/env';
 import type { Logger } from '@rfs/base/log';
 import { StoreCorruption } from '@rfs/base/store';
 import type { RaftReplicator } from '../../consensus/replicator/index.js';
-import { LMDB_FILE, type ReplaceableLmdbStore } from '../../store/index.js';
+import { checkLmdbFile, LMDB_FILE, type ReplaceableLmdbStore } from '../../store/index.js';
 import { moveFileReplacing, statIfExists } from './directories/copy.js';
 import type { NameDirectories } from './directories/name-directories.js';
 import {
@@ -17,7 +17,7 @@ import { verifyInThread, withVerifiedCopy } from './verified-copy.js';
 const CHECK_MS = 1000;
 /** The pause after a local checkpoint has failed although it had room. */
 const RETRY_MS = 60_000;
-/** A local checkpoint is replaced at this age, so that damage in it does not last. */
+/** A local checkpoint is replaced at this age, which limits the journal that a rebuild replays. */
 const MAX_AGE_MS = 86_400_000;
 
 export interface CheckpointerDeps {
@@ -103,6 +103,23 @@ export class Checkpointer {
     if (damage !== undefined && this.canRebuild) return this.exitForRebuild(damage, stop);
     if (this.deps.isTrusted()) await this.updateLocal(stop);
     if (this.deps.isTrusted()) await this.updateRedundant(stop);
+  }
+
+  /** Verifies the local checkpoint, and yields between steps. A damaged one is given up, which makes a new one due. */
+  *scrubLocal(): Generator<void, void> {
+    const { disk, log } = this.deps;
+    const index = this.localIndex;
+    if (!index) return;
+    const path = join(this.localPath(index), LMDB_FILE);
+    const steps = checkLmdbFile(fileOpenedPerRead(disk, path), Number.POSITIVE_INFINITY);
+    for (; this.localIndex === index && this.pendingIndex === Number.POSITIVE_INFINITY; yield) {
+      const { done, value: damage } = steps.next();
+      if (!done) continue;
+      if (damage === undefined) return;
+      log.warn('the checkpoint is damaged, and is replaced; check the disk', { path, finding: damage.finding });
+      this.localIndex = undefined;
+      this.mayHaveLeftovers = true;
+    }
   }
 
   /** Without an intact checkpoint the namenode would not start again, so it then keeps serving what it can. */
@@ -218,4 +235,21 @@ export class Checkpointer {
     this.localIndex = undefined;
     await removeLocalCheckpoints(this.deps.disk, this.deps.directories.first);
   }
+}
+
+/** A file for a reader that may be abandoned at any time, as a scrub is. A missing file is empty. */
+function fileOpenedPerRead(disk: Disk, path: string): Pick<DiskFile, 'size' | 'readSync'> {
+  const use = (read: (file: DiskFile) => number): number => {
+    if (!disk.exists(path)) return 0;
+    const file = disk.open(path);
+    try {
+      return read(file);
+    } finally {
+      file.close();
+    }
+  };
+  return {
+    size: () => use((file) => file.size()),
+    readSync: (into, position) => use((file) => file.readSync(into, position)),
+  };
 }

@@ -211,6 +211,7 @@ export async function openLocalState(deps: NamenodeStateDeps): Promise<NamenodeS
     requireCheckpoint: (index) => {
       checkpointer!.requiredIndex = index;
     },
+    scrubCheckpoint: () => checkpointer?.scrubLocal() ?? [],
     sizes: () => ({ storeBytes: store.space.usedBytes, memoryBytes: usableMemory(), copyProblem: copyProblem() }),
     attach: (member) => {
       integrity = member.integrity;

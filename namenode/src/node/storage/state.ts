@@ -49,6 +49,8 @@ export interface NamenodeState {
   checkpointIndex(): number;
   /** See `Checkpointer.requiredIndex`. */
   readonly requireCheckpoint?: (index: number) => void;
+  /** See `Checkpointer.scrubLocal`. */
+  readonly scrubCheckpoint?: () => Iterable<void>;
   /** Called when the journal is open. Returns the log that takes the proposals. */
   attach(member: RaftMember): ReplicatedLog;
 }

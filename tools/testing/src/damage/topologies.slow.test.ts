@@ -47,6 +47,9 @@ test('a sole namenode rebuilds its store, also after a restore, and drops a brok
 
   await until('it has a checkpoint for its new journal', () => restarted.log.includes('wrote a checkpoint'));
   await rfs('dfsadmin -safemode wait');
+  corruptTextInFile(sole.checkpointFile!, rootEntryKeySuffix('ledger'));
+  await rfs('haadmin -verify');
+  await until('it has a new checkpoint', () => /checkpoint is damaged.*wrote a checkpoint/s.test(restarted.log));
   await rfs('fs -mkdir /z/newest');
   corruptTextInFile(sole.storeFile, rootEntryKeySuffix('ledger'));
   await call('fs -ls /');
