@@ -1,3 +1,4 @@
+import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
 import { hasErrorCode, readPrivateText, writePrivateFile } from '@rfs/base/disk';
@@ -24,9 +25,11 @@ export class IntegrityHistoryFile implements IntegrityHistoryStore {
     this.log = log;
     const text = readOrEmpty(this.path);
     const [json = ''] = text?.split('\n') ?? [];
+    const expected = withCrc(json);
     this.current = {
       ...EMPTY_INTEGRITY_HISTORY,
-      ...(text === withCrc(json) ? JSON.parse(json) : { isDamaged: text !== undefined }),
+      ...(text?.trimEnd() === expected.trimEnd() && JSON.parse(json)),
+      ...(text !== undefined && text !== expected && { isDamaged: true }),
     };
   }
 
@@ -41,6 +44,16 @@ export class IntegrityHistoryFile implements IntegrityHistoryStore {
     } catch (error) {
       // A full disk must not stop the member.
       this.log.warn('the integrity history could not be saved', { path: this.path, error });
+      if (this.current.isDamaged) this.markDamaged();
+    }
+  }
+
+  /** Cuts off the file's last newline, which needs no free space, and stands for `isDamaged`. */
+  private markDamaged(): void {
+    try {
+      truncateSync(this.path, Buffer.byteLength(readOrEmpty(this.path)?.trimEnd() ?? ''));
+    } catch (error) {
+      this.log.warn('the damage of the store could not be recorded', { path: this.path, error });
     }
   }
 }
