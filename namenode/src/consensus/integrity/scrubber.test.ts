@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { MemoryStore, VerifiedStore } from '../../store/index.js';
-import { EMPTY_INTEGRITY_HISTORY } from './history.js';
+import { EMPTY_INTEGRITY_HISTORY, type IntegrityHistory } from './history.js';
 import { MetadataScrubber } from './scrubber.js';
 
 const INTERVAL_MS = 60_000;
@@ -27,7 +27,7 @@ class Member {
     });
   }
 
-  restart({ isShared = false, isDamaged = false } = {}): void {
+  restart({ isShared = false, ...history }: { isShared?: boolean } & Partial<IntegrityHistory> = {}): void {
     this.scrubber?.stop();
     const store = new VerifiedStore(this.store.engine);
     const scrub = store.scrub.bind(store);
@@ -47,7 +47,7 @@ class Member {
       },
       history: {
         update: () => undefined,
-        current: { ...EMPTY_INTEGRITY_HISTORY, isDamaged, scrub: this.scrubber?.progress },
+        current: { ...EMPTY_INTEGRITY_HISTORY, ...history, scrub: this.scrubber?.progress },
       },
       intervalMs: INTERVAL_MS,
       clock: this.clock,
@@ -92,6 +92,15 @@ test('after known damage, a scrub begins again', () => {
   member.steps(8);
   member.restart({ isDamaged: true });
   assert.deepEqual([member.store.scrubPosition, member.scrubber.progress?.segment], [null, undefined]);
+});
+
+test('a scrub is due after a crash, so that the crash does not count for long', () => {
+  const member = new Member();
+  const verifiedMs = member.clock.nowMs();
+  member.restart({ verifiedMs });
+  assert.equal(member.scrubber.isRunning, false);
+  member.restart({ verifiedMs, unexplainedCrashes: 1 });
+  assert.equal(member.scrubber.isRunning, true);
 });
 
 test('clients that add rows faster than the share allows do not outrun a scrub', () => {
