@@ -7,8 +7,7 @@ import { CommandKind, CURRENT_RELEASE_LOG_VERSIONS, LogCommandEncoder } from '..
 import { TestGroupNamenode, TestNamenodeGroup } from '../node/group.fixture.js';
 
 /** A group, and a datanode that reports to the namenode with this number. Ids and stamps count from the log's last. */
-function reporting(number: number) {
-  const group = new TestNamenodeGroup();
+function reporting(number: number, group = new TestNamenodeGroup()) {
   const node = group.node(number);
   const { blocks, machine } = node;
   const datanode = new TestDatanode(blocks, group.clock);
@@ -50,6 +49,18 @@ test('a leader with an outdated namespace changes and deletes nothing until forc
   assert.deepEqual([blocks.safeMode.on, blocks.stats(0).bytesInFuture], [false, 0]);
   full(10, 20);
   assert.equal(deletions().length, 2);
+});
+
+test('forceExit also skips ids that are too high to be believed from a report', () => {
+  const group = new TestNamenodeGroup();
+  const ids = { lastBlockId: 2 ** 48, lastStamp: 0, releasesSkippedStamps: false };
+  const sink = { applied: () => undefined, refused: () => assert.fail('the skip was refused') };
+  group.node(1).services.runtime.proposer.proposeInternal(CommandKind.SKIP_IDS, ids, sink);
+  group.commit();
+  const { full, setSafeMode, skipped } = reporting(1, group);
+  full(2 ** 21);
+  assert.deepEqual(setSafeMode(Action.SAFEMODE_FORCE_EXIT), { result: false });
+  assert.ok(skipped() > 2 ** 21, String(skipped()));
 });
 
 /** Appends the first entry after a restore of a backup with this age. */

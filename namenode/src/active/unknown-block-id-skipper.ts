@@ -54,7 +54,10 @@ export class UnknownBlockIdSkipper {
    */
   skip(releasesSkippedStamps: boolean, done: (refusal: Failure | undefined) => void): void {
     const { id, stamp } = this.blocks.highestPending;
-    const skipped = { lastBlockId: Math.max(id, this.machine.state.lastBlockId) + MARGIN, lastStamp: stamp + MARGIN };
+    const { lastBlockId, lastStamp } = this.machine.state;
+    // Very high ids are ignored in reports, but each id has used up a stamp. A report alone must not skip that many ids.
+    const lostIds = releasesSkippedStamps ? Math.max(0, stamp - lastStamp) : 0;
+    const skipped = { lastBlockId: Math.max(id, lastBlockId + lostIds) + MARGIN, lastStamp: stamp + MARGIN };
     this.proposer.proposeInternal(
       CommandKind.SKIP_IDS,
       { ...skipped, releasesSkippedStamps },
