@@ -68,7 +68,6 @@ function linksTo(
   const clock = { tickMs: 50, electionTicks: 10, leaseTicks: 10, heartbeatTicks: 1, cacheBytes: 0 };
   const links = new PeerLinks(clock, {
     self: () => 1,
-    address: () => undefined,
     clusterId: () => 'CID-a',
     incarnationId: () => undefined,
     durableIndexReport: () => ({ durable: 0 as LogIndex, groupDurable: undefined }),
@@ -150,7 +149,7 @@ test('a member that the log does not contain yet gets responses after it has don
   links.follow({ members: [], lastId: 2 });
   links.follow(old);
   links.onHandshake(2, undefined);
-  assert.equal(links.addressOf(2), undefined, 'an older program does not say its address');
+  assert.equal(links.addressOf(2), undefined, 'its port is not open yet');
   links.onHandshake(2, address);
   links.follow(old);
   links.send([heartbeat(1)]);
@@ -158,6 +157,18 @@ test('a member that the log does not contain yet gets responses after it has don
   links.follow({ members: [], lastId: 2 });
   links.onHandshake(2, address);
   assert.equal(links.addressOf(2), undefined, 'now the log says that it was removed');
+});
+
+test('a member is called at the address of its handshake, even if the log still has an older one', async (t) => {
+  const services = await PeerServer.open(t, 'CID-a');
+  const links = linksTo(t, 1);
+  const address = `127.0.0.1:${services.server.port}`;
+  links.onHandshake(2, address);
+  const member = { id: 2, name: 'n2', role: 'namenode' as const, rpc: '', http: '', peer: '127.0.0.1:2' };
+  links.follow({ members: [member], lastId: 2 });
+  assert.equal(links.addressOf(2), address);
+  links.send([heartbeat(1)]);
+  await services.has(1);
 });
 
 test('a member of another cluster is refused, and both log it', async (t) => {

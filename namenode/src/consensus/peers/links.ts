@@ -17,7 +17,7 @@ export interface ElectionTiming {
  * The connections to all other members, according to the newest membership in the log. While this member catches up,
  * that membership is outdated and may not include the leader, which would get no responses and stop sending. Therefore
  * a connection is also opened to each member that has completed the handshake with this node and whose id is newer than
- * any in the log.
+ * any in the log. The log may also have an outdated address, so the address in a member's handshake takes precedence.
  */
 export class PeerLinks implements RaftTransport {
   readonly tickMs: number;
@@ -29,14 +29,23 @@ export class PeerLinks implements RaftTransport {
   private readonly peers = new Map<PeerId, RaftPeerConnection>();
   /** The highest member id in the log. Ids are never reused. */
   private newestId: PeerId = 0;
+  /** The members whose address comes from their handshake. */
+  private readonly confirmed = new Set<PeerId>();
+  private ownAddress: string | undefined;
 
-  constructor(clock: ElectionTiming, context: RaftPeerConnectionContext) {
+  constructor(clock: ElectionTiming, context: Omit<RaftPeerConnectionContext, 'address'>) {
     this.tickMs = clock.tickMs;
     this.electionTicks = clock.electionTicks;
     this.leaseTicks = clock.leaseTicks;
     this.heartbeatTicks = clock.heartbeatTicks;
     this.cacheBytes = clock.cacheBytes;
-    this.context = context;
+    this.context = { ...context, address: () => this.ownAddress };
+  }
+
+  /** Sets the host:port that this node states in its handshakes, and repeats those that it has made. */
+  announce(address: string): void {
+    this.ownAddress = address;
+    for (const [id, peer] of this.peers) this.open(id, peer.address);
   }
 
   send(messages: readonly RaftMessage[]): void {
@@ -55,8 +64,8 @@ export class PeerLinks implements RaftTransport {
     const self = this.context.self();
     this.newestId = maxOf([lastId, ...members.map(({ id }) => id)]);
     for (const [id, peer] of this.peers) {
-      if (id > this.newestId || members.some((member) => member.id === id && peerAddress(member) === peer.address))
-        continue;
+      const member = members.find((each) => each.id === id);
+      if (id > this.newestId || (member && (this.confirmed.has(id) || peerAddress(member) === peer.address))) continue;
       peer.close();
       this.peers.delete(id);
     }
@@ -68,16 +77,14 @@ export class PeerLinks implements RaftTransport {
 
   /**
    * Records that member `id` has connected to this node, and is therefore reachable.
-   * @param address the member's peer address; undefined if its release is too old to send the address
+   * @param address the member's peer address; undefined if its port is not open yet
    */
   onHandshake(id: PeerId, address: string | undefined): void {
     const peer = this.peers.get(id);
-    if (id <= this.newestId || address === undefined || address === peer?.address) {
-      peer?.retryNow();
-      return;
-    }
-    peer?.close();
-    this.open(id, address);
+    if (peer === undefined && id <= this.newestId) return;
+    if (address !== undefined) this.confirmed.add(id);
+    if (address === undefined || address === peer?.address) peer?.retryNow();
+    else this.open(id, address);
   }
 
   /** The host:port where the member accepts connections; undefined if unknown. */
@@ -91,6 +98,7 @@ export class PeerLinks implements RaftTransport {
   }
 
   private open(id: PeerId, address: string): void {
+    this.peers.get(id)?.close();
     const peer = new RaftPeerConnection(id, address, this.context);
     this.peers.set(id, peer);
     peer.open();

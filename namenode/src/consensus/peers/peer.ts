@@ -14,10 +14,7 @@ import { MEMBER_CONNECTION_TIMEOUTS, type MemberRpcContext, peerProtocol } from 
 /** The context shared by the connections to all members. */
 export interface RaftPeerConnectionContext extends MemberRpcContext {
   readonly self: () => PeerId;
-  /**
-   * The host:port where other members connect to this node; undefined while this node's log does not list it as a
-   * member.
-   */
+  /** The host:port where other members connect to this node; undefined until that port is open. */
   readonly address: () => string | undefined;
   readonly clusterId: () => string;
   readonly incarnationId: () => number | undefined;

@@ -89,10 +89,6 @@ export async function openRaftMember(
       new PeerLinks(electionTimingOf(config, nodeConfig), {
         ...callerFor('peers'),
         self: () => group.self,
-        address: () => {
-          const own = group.members.find(({ id }) => id === group.self);
-          return own && peerAddress(own);
-        },
         clusterId: () => assembled.clusterId(),
         incarnationId: () => group.incarnation?.id,
         durableIndexReport: () => replicator.retention.durableIndexReport,
@@ -241,12 +237,14 @@ export function startRaftGroupJoiner(
 ): RaftGroupJoiner {
   const { replicator, group, nodeConfig, secret, versions } = deps;
   const { clock, log, user, random } = env;
+  const addresses = advertisedAddressesOf(config, ports);
+  deps.links.announce(peerAddress(addresses));
   const joining = new RaftGroupJoiner({
     replicator,
     group,
     contacts: (spare ?? nodeConfig).contacts,
     node: {
-      ...advertisedAddressesOf(config, ports),
+      ...addresses,
       replaces: spare?.replaces,
       isReader: spare && spare.replaces === undefined,
     },
