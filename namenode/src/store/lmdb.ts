@@ -7,6 +7,7 @@ import type { LocalStore, StoreSnapshot, StoreWriter } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
 import type { StoreViews } from './follower-store.js';
 import { VerifiedStore, verifiedStoreSnapshot } from './integrity/verified-store.js';
+import { copyLmdbFile } from './lmdb-copy.js';
 import { type LmdbNativeDatabase, type LmdbSpace, lmdbSpaceOf, openLmdbDatabase } from './lmdb-database.js';
 import { LmdbReader } from './lmdb-reads.js';
 import { LmdbSnapshot } from './lmdb-snapshot.js';
@@ -208,18 +209,20 @@ class LmdbStore extends LmdbReader implements LocalStore {
       done(error as Error);
       return;
     }
-    this.whenFlushed(() => {
+    const begin = (): void => {
       if (this.error !== null) {
         done(this.error);
         return;
       }
-      const copy = this.database.backup(directory, false);
+      assert(!this.writer.busy, 'a copy begins during a flush');
+      const copy = copyLmdbFile(this.database, join(this.directory, LMDB_FILE), join(directory, LMDB_FILE));
       this.copying = Promise.allSettled([this.copying, copy]).then(() => undefined);
       copy.then(
         () => done(this.failure),
         (error: unknown) => done(error as Error),
       );
-    });
+    };
+    this.whenFlushed(begin, 'unshift');
   }
 
   exchange(other: LmdbStore, done: (error: Error | null) => void): void {
@@ -311,14 +314,15 @@ class LmdbStore extends LmdbReader implements LocalStore {
 
   /**
    * Calls `action` when everything that was written before is in the tree on disk. It does not wait for later writes.
+   * @param add with `unshift`, it runs before other actions can begin the next flush
    */
-  private whenFlushed(action: () => void): void {
+  private whenFlushed(action: () => void, add: 'push' | 'unshift' = 'push'): void {
     const flushes = (this.writer.busy ? 1 : 0) + (this.buffer.activeRows > 0 ? 1 : 0);
     if (flushes === 0 || this.error !== null) {
       action();
       return;
     }
-    this.waiting.push({ flushes, action });
+    this.waiting[add]({ flushes, action });
     this.maybeFlush();
   }
 
