@@ -11,19 +11,16 @@ import { drawKind } from '../world/swarm.js';
 import type { SimDatanode, SimMember } from '../world/types.js';
 import type { FaultKind } from './kinds.js';
 import {
+  corruptEarlierJournalFrame,
   corruptLastJournalFrame,
   flipBitInStoreRows,
   injectStateDivergence,
-  journalSegmentPaths,
   makeJournalUnreadable,
   resurrectDeletedRow,
   rollBackJournal,
   truncateJournal,
 } from './silent-damage.js';
 
-/** The last bytes of a segment: perhaps no later write has confirmed them yet. */
-const UNPROVEN_BYTES = 6 << 10;
-const SEGMENT_HEADER_BYTES = 4096;
 const HANG_MS = 180_000;
 const RACK_OUTAGE_MS = 40_000;
 const SAFE_MS = 8000;
@@ -87,7 +84,7 @@ export class Nemesis {
       'empty a datanode': () => this.emptyDatanode(this.pickDatanode()),
       'blame a good replica': () => this.blame(this.pickDatanode()),
       'damage replicas': () => this.damage(this.pickDatanode()),
-      'flip a bit': () => this.flip(this.pick()),
+      'flip a bit': () => this.harm(corruptEarlierJournalFrame),
       'unreadable sector': () => this.harm(makeJournalUnreadable),
       'damage the last write': () => this.harm(corruptLastJournalFrame),
       'truncate the journal': () => this.harm(truncateJournal),
@@ -392,21 +389,6 @@ export class Nemesis {
   /** The removed member comes back with an empty disk. */
   private removeMember(member: SimMember): void {
     if (!this.world.isEnding) this.world.operator.remove(member);
-  }
-
-  /** Flips a bit in an old part of the journal. */
-  private flip(member: SimMember): void {
-    if (!this.mayHarm()) return;
-    member.crash();
-    const { disk } = member;
-    const paths = journalSegmentPaths(disk);
-    const path = paths.at(-1 - this.random.below(2)) ?? paths[0]!;
-    const room = disk.open(path).size() - UNPROVEN_BYTES - SEGMENT_HEADER_BYTES;
-    if (room > 0) {
-      member.damagedPath = path;
-      disk.damage(path, SEGMENT_HEADER_BYTES + this.random.below(room), 1 << this.random.below(8));
-    }
-    this.world.crash(member, 100 + this.random.below(3000));
   }
 
   private mayHarm(): boolean {

@@ -12,11 +12,20 @@ import type { SimMember, VolatileMemberState } from '../world/types.js';
 
 const FRAME_MAGIC = 'RFSB';
 const FRAME_HEADER_BYTES = 64;
+/** The last frames of a journal may belong to a write that the crash has interrupted. */
+const UNPROVEN_FRAMES = 2;
 
 /** The paths of the journal's segments, oldest first. */
-export function journalSegmentPaths(disk: Disk): string[] {
+function journalSegmentPaths(disk: Disk): string[] {
   const names = disk.list(SIM_JOURNAL_DIRECTORY).filter((name) => name.endsWith('.log'));
   return names.sort().map((name) => `${SIM_JOURNAL_DIRECTORY}/${name}`);
+}
+
+function frameOffsets(disk: Disk, path: string): number[] {
+  const file = disk.open(path);
+  const bytes = Buffer.alloc(file.size());
+  file.readSync(bytes, 0);
+  return [...bytes.toString('latin1').matchAll(new RegExp(FRAME_MAGIC, 'g'))].map(({ index }) => index);
 }
 
 function firstIndexOfNewestSegment(disk: Disk): number {
@@ -35,6 +44,22 @@ export function makeJournalUnreadable(member: SimMember, random: Random): void {
   disk.makeUnreadable(path, random.below(size));
   member.damagedPath = path;
   if (random.below(2) === 0) running.process.run(() => running.integrity.scrubber.force());
+}
+
+/** Stops the member, and flips a bit in a frame of its last two segments that later writes have proved to be durable. */
+export function corruptEarlierJournalFrame(member: SimMember, random: Random): void {
+  member.crash();
+  const { disk } = member;
+  const frames = journalSegmentPaths(disk)
+    .slice(-2)
+    .flatMap((path) => frameOffsets(disk, path).map((offset) => ({ path, offset })))
+    .slice(0, -UNPROVEN_FRAMES);
+  if (frames.length > 0) {
+    const { path, offset } = frames[random.below(frames.length)]!;
+    member.damagedPath = path;
+    disk.damage(path, offset + random.below(FRAME_HEADER_BYTES + 24), 1 << random.below(8));
+  }
+  member.world.crash(member, 100 + random.below(3000));
 }
 
 /** Flips a bit in the last frame. The leader, which may have the only other copy, often stops too. */
@@ -94,11 +119,8 @@ function loseWrites(member: SimMember, damage: (disk: SimulatedDisk, path: strin
   if (firstIndexOfNewestSegment(member.disk) <= member.world.history.baseIndex + 1) return;
   member.rewriteDisk((disk) => {
     const path = journalSegmentPaths(disk).at(-1)!;
-    const file = disk.open(path);
-    const bytes = Buffer.alloc(file.size());
-    file.readSync(bytes, 0);
-    const frames = [...bytes.toString('latin1').matchAll(new RegExp(FRAME_MAGIC, 'g'))].map(({ index }) => index);
-    if (frames.length === 0 || frames.at(-1)! + FRAME_HEADER_BYTES + 24 > bytes.length) return;
+    const frames = frameOffsets(disk, path);
+    if (frames.length === 0 || frames.at(-1)! + FRAME_HEADER_BYTES + 24 > disk.open(path).size()) return;
     member.hasLostWrites = true;
     damage(disk, path, frames);
   });
