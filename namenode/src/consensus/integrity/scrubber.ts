@@ -75,7 +75,10 @@ export class MetadataScrubber {
   /** Continues an unfinished scrub or begins one that is due, unless a scrub is running. */
   startIfDue(): void {
     const { clock, intervalMs, history } = this.deps;
-    const isDue = this.finishedMs === undefined || history.current.unexplainedCrashes > 0 || Math.abs(clock.nowMs() - this.finishedMs) >= intervalMs;
+    const isDue =
+      this.finishedMs === undefined ||
+      history.current.unexplainedCrashes > 0 ||
+      Math.abs(clock.nowMs() - this.finishedMs) >= intervalMs;
     if (!this.isRunning && (isDue || this.round !== undefined)) this.run(this.round ?? this.newRound(), PERIODIC_SHARE);
   }
 

@@ -9,8 +9,8 @@ import type { JournalSegment } from './extents.js';
 import { JournalExtentIndex } from './extents.js';
 import type { JournalSegmentHeader } from './format.js';
 import { JournalFrameReader } from './frames.js';
-import { type JournalRecordVisitor, visitJournalRecords } from './records.js';
 import { scanIntactEnd } from './intact-end.js';
+import { type JournalRecordVisitor, visitJournalRecords } from './records.js';
 import { type DetachedSegments, detachBefore, lastValidLogIndexInSegment, type RecoveredJournal } from './recovery.js';
 import { JournalSegmentContent, type MembershipRecord } from './segment.js';
 

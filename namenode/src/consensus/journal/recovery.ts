@@ -10,9 +10,9 @@ import {
   type JournalSegmentHeader,
   parseSegmentSequence,
 } from './format.js';
+import { scanIntactEnd } from './intact-end.js';
 import { writeJournalLossMarker } from './loss-marker.js';
 import { readSegmentBytes } from './read.js';
-import { scanIntactEnd } from './intact-end.js';
 import type { JournalSegmentContent } from './segment.js';
 
 /**
@@ -54,7 +54,9 @@ export function recoverJournal(disk: Disk, directory: string): RecoveredJournal 
     newest = scanIntactEnd(segments.at(-1)!, false);
     active = newest.segment;
   }
-  const detached = active.intactEnd ? detachBefore(segments, segments.length - 1, active.intactEnd.cause, unlinked) : unlinked;
+  const detached = active.intactEnd
+    ? detachBefore(segments, segments.length - 1, active.intactEnd.cause, unlinked)
+    : unlinked;
   segments[segments.length - 1] = active;
   const isComplete =
     active.end > JOURNAL_SEGMENT_HEADER_BYTES && newest.lastHardState.commit >= segments[0]!.header.previousIndex;

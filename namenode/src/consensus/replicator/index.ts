@@ -20,7 +20,8 @@ export {
   FIRST_MEMBER_ID,
   hasOtherNamenodeIn,
   isSoleVoterIn,
-  readJournalRoster, reportStoreBehindJournal,
+  readJournalRoster,
+  reportStoreBehindJournal,
 } from './start.js';
 export type {
   Defer,

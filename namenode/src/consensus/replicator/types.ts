@@ -5,7 +5,10 @@ import type { Journal } from '../journal/index.js';
 import type { LogEntry, PeerId, RaftSnapshotMeta } from '../raft/index.js';
 
 /** The subset of the journal that an applier may query at startup. */
-export type StartupJournalView = Pick<Journal, 'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships' | 'loss' | 'damage'>;
+export type StartupJournalView = Pick<
+  Journal,
+  'owner' | 'firstIndex' | 'lastIndex' | 'term' | 'memberships' | 'loss' | 'damage'
+>;
 
 /** The state machine behind the log. */
 export interface LogApplier {
