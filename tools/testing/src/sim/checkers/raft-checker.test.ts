@@ -8,7 +8,7 @@ import { RaftChecker } from './raft-checker.js';
 function forgetVoteFor(candidate: number): void {
   const checker = new RaftChecker();
   checker.sent({ type: 'requestVoteReply', from: 1, to: candidate, term: 2, granted: true, pre: false } as RaftMessage);
-  checker.restarted(1, { hardState: { term: 2, vote: 0 }, firstIndex: 1 } as Journal);
+  checker.restarted(1, { hardState: { term: 2, vote: 0 }, firstIndex: 1 } as Journal, 0);
 }
 
 test("the Raft checker requires a vote for another member to be durable, but not a candidate's vote for itself", () => {

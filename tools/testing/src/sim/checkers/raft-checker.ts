@@ -1,5 +1,5 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { Journal } from '@rfs/namenode/consensus/journal';
+import { type Journal, JournalCorruption, orJournalCorruption } from '@rfs/namenode/consensus/journal';
 import type { PeerId, RaftCore, RaftMessage } from '@rfs/namenode/consensus/raft';
 import { raftMemberInternalsOf } from '../members/internals.js';
 import { assertInvariant } from '../world/invariant.js';
@@ -90,7 +90,7 @@ export class RaftChecker {
   }
 
   /** A member has read its journal after a restart. */
-  restarted(id: PeerId, journal: Journal): void {
+  restarted(id: PeerId, journal: Journal, appliedIndex: number): void {
     const promises = this.promises.get(id);
     if (promises === undefined) return;
     const { term, vote } = journal.hardState;
@@ -109,6 +109,8 @@ export class RaftChecker {
     let index = Math.min(promises.ackIndex, this.committed);
     while ((this.committedBy.get(index) ?? 0) > promises.ackTerm) index--;
     if (index < journal.firstIndex) return;
+    // Damage may hide an entry that the member no longer needs.
+    if (index <= Math.min(appliedIndex, journal.lastIndex) && orJournalCorruption(() => journal.term(index as LogIndex)) instanceof JournalCorruption) return;
     const has = index <= journal.lastIndex && journal.term(index as LogIndex) === this.committedTerms.get(index);
     assertInvariant(
       has,

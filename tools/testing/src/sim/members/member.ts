@@ -362,7 +362,7 @@ export class SimMemberMachine implements SimMember {
       onReport,
     };
     this.id = replicator.self;
-    if (!this.hasLostWrites) world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal);
+    if (!this.hasLostWrites) world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal, replicator.appliedIndex);
     this.savedMap.load(this.running, blocks);
     integrity.start();
     server?.services.start();
