@@ -55,7 +55,6 @@ login hdfs
 has_exchanged() { ls "$secure/data1/current/rfs-boot-id" && serves 2 && "$rfs" fsck / | grep 'Under-replicated blocks:.0'; }
 wait_for while_running has_exchanged
 with_token rfs.token "$rfs" fs -put data /user/alice/fourth
-"$rfs" dfsadmin -safemode enter > /dev/null
 for member in nn1 jn; do "$rfs" haadmin -remove $member > /dev/null; done
 stop TERM nn2 jn
 once ours "$nn2" namenode --export > exported 2>&1 || wrong "the export: $(cat exported)"
