@@ -110,7 +110,11 @@ export class RaftChecker {
     while ((this.committedBy.get(index) ?? 0) > promises.ackTerm) index--;
     if (index < journal.firstIndex) return;
     // Damage may hide an entry that the member no longer needs.
-    if (index <= Math.min(appliedIndex, journal.lastIndex) && orJournalCorruption(() => journal.term(index as LogIndex)) instanceof JournalCorruption) return;
+    if (
+      index <= Math.min(appliedIndex, journal.lastIndex) &&
+      orJournalCorruption(() => journal.term(index as LogIndex)) instanceof JournalCorruption
+    )
+      return;
     const has = index <= journal.lastIndex && journal.term(index as LogIndex) === this.committedTerms.get(index);
     assertInvariant(
       has,
@@ -128,6 +132,8 @@ export class RaftChecker {
     while (index >= least && one.term(index as LogIndex) !== two.term(index as LogIndex)) index--;
     for (; index >= least; index--) {
       const terms = [one.term(index as LogIndex), two.term(index as LogIndex)];
+      // Damage may hide the entries that a member no longer needs.
+      if ([a, b].some(({ appliedIndex }, at) => terms[at] === undefined && index <= appliedIndex)) break;
       assertInvariant(
         terms[0] === terms[1],
         'log matching',

@@ -362,7 +362,8 @@ export class SimMemberMachine implements SimMember {
       onReport,
     };
     this.id = replicator.self;
-    if (!this.hasLostWrites) world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal, replicator.appliedIndex);
+    if (!this.hasLostWrites)
+      world.raftChecker.restarted(this.id, replicatorInternalsOf(replicator).journal, replicator.appliedIndex);
     this.savedMap.load(this.running, blocks);
     integrity.start();
     server?.services.start();
