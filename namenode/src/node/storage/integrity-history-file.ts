@@ -1,7 +1,6 @@
-import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
-import { hasErrorCode, readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import { hasErrorCode, nodeDisk, readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { bootId } from '@rfs/base/system';
@@ -51,7 +50,13 @@ export class IntegrityHistoryFile implements IntegrityHistoryStore {
   /** Cuts off the file's last newline, which needs no free space, and stands for `isDamaged`. */
   private markDamaged(): void {
     try {
-      truncateSync(this.path, Buffer.byteLength(readOrEmpty(this.path)?.trimEnd() ?? ''));
+      const length = Buffer.byteLength(readOrEmpty(this.path)?.trimEnd() ?? '');
+      const file = nodeDisk.open(this.path);
+      try {
+        file.truncateSync(length);
+      } finally {
+        file.close();
+      }
     } catch (error) {
       this.log.warn('the damage of the store could not be recorded', { path: this.path, error });
     }

@@ -227,6 +227,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     kinds: ['fs'],
     reason: 'copies files between name directories',
   },
+  { path: 'namenode/src/store/lmdb-copy.ts', kinds: ['fs'], reason: 'copies the file of the real store' },
   { path: 'namenode/src/store/warm-up.ts', kinds: ['fs'], reason: 'reads the file of the real store' },
   { path: 'namenode/src/store/writer.ts', kinds: ['fs'], reason: 'asks whether the disk of the real store is full' },
   { path: 'namenode/src/store/lmdb-database.ts', kinds: ['fs'], reason: 'makes the directory of the real store' },
