@@ -21,6 +21,7 @@ export {
   hasOtherNamenodeIn,
   isSoleVoterIn,
   readJournalRoster,
+  reportStoreBehindJournal,
 } from './start.js';
 export type {
   Defer,

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
-import { hasErrorCode, readPrivateText, writePrivateFile } from '@rfs/base/disk';
+import { hasErrorCode, nodeDisk, readPrivateText, writePrivateFile } from '@rfs/base/disk';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { bootId } from '@rfs/base/system';
@@ -24,9 +24,11 @@ export class IntegrityHistoryFile implements IntegrityHistoryStore {
     this.log = log;
     const text = readOrEmpty(this.path);
     const [json = ''] = text?.split('\n') ?? [];
+    const expected = withCrc(json);
     this.current = {
       ...EMPTY_INTEGRITY_HISTORY,
-      ...(text === withCrc(json) ? JSON.parse(json) : { isDamaged: text !== undefined }),
+      ...(text?.trimEnd() === expected.trimEnd() && JSON.parse(json)),
+      ...(text !== undefined && text !== expected && { isDamaged: true }),
     };
   }
 
@@ -41,6 +43,22 @@ export class IntegrityHistoryFile implements IntegrityHistoryStore {
     } catch (error) {
       // A full disk must not stop the member.
       this.log.warn('the integrity history could not be saved', { path: this.path, error });
+      if (this.current.isDamaged) this.markDamaged();
+    }
+  }
+
+  /** Cuts off the file's last newline, which needs no free space, and stands for `isDamaged`. */
+  private markDamaged(): void {
+    try {
+      const length = Buffer.byteLength(readOrEmpty(this.path)?.trimEnd() ?? '');
+      const file = nodeDisk.open(this.path);
+      try {
+        file.truncateSync(length);
+      } finally {
+        file.close();
+      }
+    } catch (error) {
+      this.log.warn('the damage of the store could not be recorded', { path: this.path, error });
     }
   }
 }

@@ -9,6 +9,7 @@ import { RFS_PROGRAM_PATH, until } from '../cluster/index.js';
 import { TestPostgresServer } from '../formats/postgres.js';
 import {
   type CorruptibleMember,
+  corruptSegmentHeader,
   corruptTextInFile,
   flipBit,
   rootEntryKeySuffix,
@@ -27,7 +28,7 @@ test('a sole namenode rebuilds its store, also after a restore, and drops a brok
   assert.match(rebuilt.log, /rebuilt from the journal/);
 
   await sole.stop();
-  corruptTextInFile(sole.segments.at(-1)!, '/ledger');
+  corruptSegmentHeader(sole.segments.at(-1)!);
   await sole.start().ended;
   assert.match(sole.process!.log, /is damaged at byte.*restore --in-place/);
   rmSync(join(sole.nameDirectory, 'journal'), { recursive: true });
@@ -46,6 +47,9 @@ test('a sole namenode rebuilds its store, also after a restore, and drops a brok
 
   await until('it has a checkpoint for its new journal', () => restarted.log.includes('wrote a checkpoint'));
   await rfs('dfsadmin -safemode wait');
+  corruptTextInFile(sole.checkpointFile!, rootEntryKeySuffix('ledger'));
+  await rfs('haadmin -verify');
+  await until('it has a new checkpoint', () => /checkpoint is damaged.*wrote a checkpoint/s.test(restarted.log));
   await rfs('fs -mkdir /z/newest');
   corruptTextInFile(sole.storeFile, rootEntryKeySuffix('ledger'));
   await call('fs -ls /');
@@ -149,7 +153,7 @@ test('two namenodes with a journal node repair damage, and leave a state mismatc
   follower.start();
   await untilHealthy();
   await journalNode.stop();
-  corruptTextInFile(journalNode.segments.at(-1)!, '/ledger');
+  corruptSegmentHeader(journalNode.segments.at(-1)!);
   journalNode.start();
   await untilHealthy();
 });
