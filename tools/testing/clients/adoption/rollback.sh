@@ -56,9 +56,11 @@ contents > before
 
 # This leaves what a crash leaves just before the last step of a cutover: the journal nodes are fenced, and rfs has not served.
 stop KILL nn1
-once ours "$nn1" namenode --adopt --http-address "127.0.0.1:${journals[0]}" > cutover.log 2>&1 && wrong "rfs has started on a port that is in use"
+need strace
+HADOOP_CONF_DIR=$nn1 strace -f -o /dev/null -P "$work/name-nn1/adopting" -e inject='/^unlink:error=EIO' \
+  "$rfs" namenode --adopt > cutover.log 2>&1 && wrong "the cutover has finished although its marker cannot be removed"
 grep taken name-nn1/current/VERSION > /dev/null || wrong "the cutover: $(tail cutover.log)"
-touch name-nn1/adopting
+test -e name-nn1/adopting || wrong "the cutover has removed its marker"
 "$rfs" adopt --abort > aborted 2>&1 || wrong "the abort: $(cat aborted)"
 grep bootstrapStandby aborted > /dev/null || wrong "the abort: $(cat aborted)"
 start nn1 apache "$nn1" $NAMENODE
