@@ -61,14 +61,15 @@ export class RequestedDatanodeAdminStates {
    * Withdraws the requests for datanodes that this node has not known for a day, because nobody can name those. Call it
    * periodically. After a failure, it tries again a day later.
    * @param owner the superuser; undefined if another namenode is responsible
+   * @returns undefined if nothing is withdrawn
    */
-  async withdrawForgotten(nowMs: number, owner: Requester | undefined): Promise<void> {
+  withdrawForgotten(nowMs: number, owner: Requester | undefined): Promise<unknown> | undefined {
     const unknown = [...this.requests.keys()].filter((uuid) => this.blocks.datanodes.get(uuid) === undefined);
     this.unknownSinceMs = new Map(unknown.map((uuid) => [uuid, this.unknownSinceMs.get(uuid) ?? nowMs]));
     const due = unknown.filter((uuid) => nowMs - this.unknownSinceMs.get(uuid)! >= RETIREMENT_MS);
-    if (owner === undefined || due.length === 0) return;
+    if (owner === undefined || due.length === 0) return undefined;
     for (const uuid of due) this.unknownSinceMs.delete(uuid);
-    await this.request(due, { kind: 'recommission' }, owner);
+    return this.request(due, { kind: 'recommission' }, owner);
   }
 
   private async request(

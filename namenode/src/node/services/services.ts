@@ -112,7 +112,7 @@ export class Services {
     this.adminStates = new RequestedDatanodeAdminStates(machine, blocks, deps.hosts, service);
 
     // The periodic jobs. All namenodes run them, so a job of the leader checks the role itself.
-    const every = (intervalMs: number | (() => number), job: () => void) =>
+    const every = (intervalMs: number | (() => number), job: () => unknown) =>
       new PeriodicTask(clock, intervalMs, job, { isAligned: true });
     const tickIntervalMs = (): number => runtime.ticker.intervalMs;
     this.periodicJobs = [
@@ -121,7 +121,7 @@ export class Services {
       every(60_000, () => {
         // Only the root nameservice has known every datanode.
         const isResponsible = group.leading && (machine.federation?.self ?? ROOT_GROUP) === ROOT_GROUP;
-        void this.adminStates.withdrawForgotten(
+        return this.adminStates.withdrawForgotten(
           clock.monotonicMs(),
           isResponsible ? { user: deps.callers.owner } : undefined,
         );
