@@ -1,0 +1,27 @@
+// Preloaded into every thread of the daemons by replica.ci.test.ts. It writes each event between threads to /dev/null, as
+// "KIND:NAME", so that the event appears in the output of strace.
+import { createHook, executionAsyncResource } from 'node:async_hooks';
+import { openSync, writeSync } from 'node:fs';
+import { MessagePort } from 'node:worker_threads';
+
+const sink = openSync('/dev/null', 'w');
+/** Timers, and all that they have caused. How often that runs depends on the speed of the machine. */
+const periodic = new WeakSet<object>();
+const isPeriodic = (): boolean => periodic.has(executionAsyncResource());
+
+createHook({
+  init(_id, type, _trigger, resource: object) {
+    if (type === 'Timeout' || isPeriodic()) periodic.add(resource);
+    else if (/^(runSteps|FSREQ|GETADDRINFO)/.test(type)) writeSync(sink, `job:${type}`);
+  },
+}).enable();
+
+const { postMessage } = MessagePort.prototype;
+MessagePort.prototype.postMessage = function (...args) {
+  // A ThreadChannel posts an array of requests and replies. The second field of a request is its method.
+  const batch: unknown[][] = Array.isArray(args[0]) ? args[0] : [[]];
+  const names = batch.map(([, method]) => (typeof method === 'string' ? method : 'reply'));
+  for (const name of names) writeSync(sink, `message:${name}`);
+  if (!isPeriodic()) writeSync(sink, `wake-up:${names.at(-1)}`);
+  postMessage.apply(this, args);
+};
