@@ -63,10 +63,10 @@ export function requiredAccessForWrite(request: OpWriteBlockProto): RequestedAcc
   const operation = clientName === '' ? undefined : OPERATION_OF_STAGE[request.stage];
   const newStamp = request.latestGenerationStamp || generationStamp;
   return {
-    ...(operation ? byUser(operation, baseHeader, numBytes, newStamp) : daemonOnlyAccess(Mode.WRITE, baseHeader)),
     storageTypes: given([request.storageType, ...request.targetStorageTypes]),
     storageIds: given([request.storageId, ...request.targetStorageIds]),
     hasUpstream: request.pipelineSize > request.targets.length + 1,
+    ...(operation ? byUser(operation, baseHeader, numBytes, newStamp) : daemonOnlyAccess(Mode.WRITE, baseHeader)),
   };
 }
 

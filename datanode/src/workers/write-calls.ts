@@ -57,11 +57,13 @@ export function createWriteCallHandlers(
       writes.set(write, owner);
       if (request.writer !== undefined) writers.watch(replica, request.writer);
       if (hasExited) await endWriteOf(write, ABANDONED);
-      const { data, meta } = files;
+      const { data, meta, format, crc, isNew } = files;
       const directory = replica.volume.directories.rbw;
       const tookMs = clock.monotonicMs() - beganMs;
       return {
-        ...files,
+        format,
+        crc,
+        isNew,
         data: data.descriptor,
         meta: meta.descriptor,
         progress: replica.progress.cells,

@@ -28,9 +28,10 @@ export class Disk {
   }
 
   /** Schedules a request, and settles with its result. */
-  run<T>(request: Omit<IoRequest<T>, 'done'>): Promise<T> {
+  run<T>({ ioClass, client, bytes, failsOnStall, start }: Omit<IoRequest<T>, 'done' | 'onComplete'>): Promise<T> {
     return new Promise((resolve, reject) => {
-      this.scheduler.submit({ ...request, done: (error, value) => (error === null ? resolve(value) : reject(error)) });
+      const done: IoCallback<T> = (error, value) => (error === null ? resolve(value) : reject(error));
+      this.scheduler.submit({ ioClass, client, bytes, failsOnStall, start, done });
     });
   }
 

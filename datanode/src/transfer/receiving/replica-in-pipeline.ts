@@ -177,6 +177,6 @@ export class ReplicaInPipeline {
     const digest = this.writer.digest();
     if (expectedDigest !== undefined && digest !== null && Buffer.compare(expectedDigest, digest) !== 0)
       throw new Error('the digest of the copy differs from its source');
-    return { ...plan, digest, isSynced: this.writer.hasSyncedBytes };
+    return { digest, isSynced: this.writer.hasSyncedBytes, ...plan };
   }
 }
