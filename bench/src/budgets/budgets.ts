@@ -16,12 +16,12 @@ const BUDGETS = {
   'store rows written for a new file': { budget: 17, slack: 0 },
   'store reads for a new file': { budget: 5, slack: 0 },
   'journal bytes for a new file': { budget: 930, slack: 40 },
-  // Node.js 26 allocates up to 10 % more than Node.js 20.
+  // Later versions allocate up to 10 % more than Node.js 20, and the sampling varies by 3 %.
   'bytes allocated for a new file': { budget: 160_000, slack: 35_000 },
-  'bytes allocated for getFileInfo': { budget: 9000, slack: 2200 },
-  'bytes allocated for getBlockLocations': { budget: 19_500, slack: 4000 },
-  'bytes allocated for getListing of 100 files': { budget: 9900, slack: 2400 },
-  'bytes allocated for rename': { budget: 36_000, slack: 8000 },
+  'bytes allocated for getFileInfo': { budget: 8600, slack: 2200 },
+  'bytes allocated for getBlockLocations': { budget: 19_000, slack: 4000 },
+  'bytes allocated for getListing of 100 files': { budget: 10_000, slack: 2600 },
+  'bytes allocated for rename': { budget: 37_000, slack: 9000 },
 } as const satisfies Record<string, Budget>;
 
 interface Budget {

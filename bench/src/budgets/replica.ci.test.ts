@@ -21,7 +21,8 @@ test('datanodes stay within their budgets for a block of 4 KB with two replicas'
   const properties = {
     'dfs.replication': String(REPLICAS),
     'rfs.datanode.workers': '1',
-    // Otherwise a busy machine causes more work.
+    // On a busy machine, each block would otherwise have a heartbeat and a report of a slow write.
+    'dfs.heartbeat.interval': '600',
     'dfs.datanode.slow.io.warning.threshold.ms': '600000',
   };
   const options = { peers: ['rfs'], datanodes: REPLICAS, properties, cores: SERVER_AND_LOAD_CORES };
@@ -103,7 +104,7 @@ function eventOf(line: string, namenode: string): Event | undefined {
   const isSocket = call === 'socket' || /^\d+<TCP/.test(args);
   // The event loop, the allocator, and the division of the received bytes.
   if (/^(epoll_|mmap)/.test(call) || /^\d+<anon_inode/.test(args) || (isSocket && call === 'read')) return undefined;
-  // Reports and digests are batched, and the free space is measured for each heartbeat.
-  if (args.includes(`->${namenode}]`) || args.includes('rfs-digests') || call === 'statfs') return undefined;
+  // Reports and digests are batched, and the workers' watchdog is periodic.
+  if (args.includes(`->${namenode}]`) || /rfs-digests|schedstat/.test(args)) return undefined;
   return { kind: isSocket ? 'socket' : 'file', name: call };
 }
