@@ -46,6 +46,7 @@ test('new storages are proposed to the log once, again after a rejection, and ar
   proposals.pop()?.[1].refused();
   settle();
   assert.equal(knownStorages.count, 1);
+  assert.equal(knownStorages.find(''), undefined);
   const find = t.mock.method(knownStorages, 'find');
   settle();
   assert.equal(find.mock.callCount(), 0);

@@ -31,8 +31,9 @@ export class KnownStorages {
     return countersIn(this.tree.store).removalCount ?? 0;
   }
 
+  /** Accepts any string. The empty one is the key of the counters, and names no storage. */
   find(storageId: string): KnownStorage | undefined {
-    return readRow(this.tree.store, keyOf(storageId), KnownStorage);
+    return storageId === '' ? undefined : readRow(this.tree.store, keyOf(storageId), KnownStorage);
   }
 
   /** Visits the storages in the order of their ids, and yields between pages. A storage that is added meanwhile may be missed. */
