@@ -26,6 +26,7 @@ follow() {
       'hdfs --daemon stop namenode' | '# Stop all '*) stop TERM nn ;;
       'hdfs --daemon start namenode') start nn apache "$CONF" $NAMENODE; wait_for while_running serves 1 ;;
       'rfs namenode --adopt') start nn ours "$CONF" namenode --adopt; wait_for while_running serves 1 ;;
+      'rfs haadmin -remove NAME') continue ;; # This group has one member. ha.sh removes others.
       rfs\ *) eval "\"\$rfs\" ${line#rfs }" > said 2>&1 < /dev/null || wrong "$line: $(cat said)" ;;
       *) wrong "this script does not know the command $line" ;;
     esac
