@@ -39,6 +39,14 @@ test('a namenode in safe mode counts only if the leader is in safe mode too', ()
   assert.equal(reasons(three, ['nn1'], [safe, safe, safe]), '');
 });
 
+test('the leader may not stop while a voter in safe mode could succeed it, even if a quorum is ready', () => {
+  const five = [1, 2, 3, 4, 5].map((id) => member(id));
+  const health = [READY, { ready: true, safeMode: true }, READY, READY, READY];
+  assert.equal(reasons(five, ['nn1'], health), 'nn2 is still in safe mode, and could become the leader.');
+  assert.equal(reasons(five, ['nn1', 'nn2'], health), '');
+  assert.equal(reasons(five, ['nn3'], health), '');
+});
+
 test('journal nodes alone cannot serve', () => {
   const members = [member(1), member(2, {}, MemberRole.JOURNAL), member(3, {}, MemberRole.JOURNAL)];
   assert.equal(reasons(members, ['nn1']), 'No namenode would remain.');

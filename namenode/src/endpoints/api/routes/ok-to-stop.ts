@@ -86,6 +86,8 @@ export function checkMembersOkToStop(
     return verdict(stopping.map(({ member }) => `${member.name} is a member of the Raft group.`));
   }
   const isLeaderInSafeMode = health[members.findIndex(({ member }) => member.id === self)]?.safeMode === true;
+  const isStarting = (each: MemberStateProto): boolean =>
+    health[members.indexOf(each)]?.safeMode === true && !isLeaderInSafeMode;
   const faultOf = (each: MemberStateProto): string | undefined => {
     const state = health[members.indexOf(each)];
     const isLeader = each.member.id === self;
@@ -93,14 +95,19 @@ export function checkMembersOkToStop(
       return `is not healthy (${formatIntegrityCondition(each.integrity.condition)})`;
     if (!state?.ready || !(isLeader || each.reachable)) return 'is down or not ready';
     if (!isLeader && committedIndex - (each.matchIndex ?? 0) > MAX_LAG_ENTRIES) return 'is catching up';
-    return state.safeMode && !isLeaderInSafeMode ? 'is still in safe mode' : undefined;
+    return isStarting(each) ? 'is still in safe mode' : undefined;
   };
   const voters = members.filter(({ voter }) => voter);
   const staying = voters.filter((each) => !stopping.includes(each));
   const able = staying.filter((each) => faultOf(each) === undefined);
   const quorum = (voters.length >> 1) + 1;
   const hasNamenode = able.some(({ member }) => member.role !== MemberRole.JOURNAL);
-  if (staying.length === voters.length || (able.length >= quorum && hasNamenode)) return verdict([]);
+  if (staying.length === voters.length) return verdict([]);
+  if (able.length >= quorum && hasNamenode) {
+    // Any voter can become the next leader, and one in safe mode would then wait for the safe mode extension.
+    const starting = stopping.some(({ member }) => member.id === self) ? staying.filter(isStarting) : [];
+    return verdict(starting.map(({ member }) => `${member.name} is still in safe mode, and could become the leader.`));
+  }
   const first =
     able.length >= quorum
       ? 'No namenode would remain.'
