@@ -175,13 +175,14 @@ export function saveClusterLogs(conf: string): void {
 
 /**
  * Returns true while the process runs. In some containers, the first process never asks for the exit codes of orphans, so
- * they stay in the table of processes (state Z) after their end.
+ * they stay in the table of processes (state Z) after their end. The main thread can have that state while other threads still
+ * keep the sockets open.
  */
 export function isProcessAlive(pid: number): boolean {
   const status = `/proc/${pid}/status`;
   try {
     process.kill(pid, 0);
-    return !existsSync(status) || !/^State:\s+Z/m.test(readFileSync(status, 'utf8'));
+    return !existsSync(status) || !/^State:\s+Z.*^Threads:\s+1$/ms.test(readFileSync(status, 'utf8'));
   } catch {
     return false;
   }
