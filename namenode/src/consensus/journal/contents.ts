@@ -97,7 +97,8 @@ export class JournalContents {
     assert(base !== undefined && index >= base.previousIndex && index <= this.lastIndex, `term of ${index}`);
     if (index === base.previousIndex) return base.previousTerm;
     this.load((index + 1) as LogIndex);
-    return this.extents.find(index)?.term ?? this.segments[this.loadedFrom]!.header.previousTerm;
+    const term = this.extents.find(index)?.term;
+    return term ?? this.segments.findLast(({ header }) => header.previousIndex === index)!.header.previousTerm;
   }
 
   /** See `PersistedRaftLog.read`. The result ends before damage. Throws JournalCorruption if it would be empty. */
@@ -254,6 +255,8 @@ export class JournalContents {
   /** Reads segments, newest first, until the one with `index` is read. */
   private load(index: LogIndex): void {
     while (this.loadedFrom > 0 && index <= this.segments[this.loadedFrom]!.header.previousIndex) {
+      // A later segment has replaced the entry, so damage in older ones must not hide it.
+      if (index > lastValidLogIndexInSegment(this.segments, this.loadedFrom)) return;
       this.loadOlder(Number.POSITIVE_INFINITY);
     }
   }

@@ -461,6 +461,18 @@ describe('damage and failing disks', () => {
       }
     });
 
+    test('damage does not hide the entries of a later segment that has replaced those of an intact one', () => {
+      const appended = [3, 4].map((index): Write => [[testLogEntry(index, 1)], null]);
+      const disk = damaged(
+        [founding, committing(2), ...appended, [[testLogEntry(3, 2, 'new')], null]],
+        ['entry 3'],
+        4096 + 1,
+      );
+      const { journal } = opened(disk);
+      journal.readAhead(Number.POSITIVE_INFINITY);
+      assert.deepEqual([journal.term(2 as LogIndex), journal.term(3 as LogIndex)], [1, 2]);
+    });
+
     test('the log begins after a later membership if the damage hides one', () => {
       const change: Write = [[membership(3, 1, 'successors')], null];
       const disk = damaged([founding, committing(2), change, committing(4)], ['founders']);
