@@ -1,3 +1,4 @@
+import type { LogIndex } from '@rfs/base/ids';
 import { Journal, type JournalObserver, type JournalOptions, journalHasEntry } from '../journal/index.js';
 import { encodeMembership, type RaftSnapshotMeta } from '../raft/index.js';
 
@@ -19,6 +20,8 @@ export function recoverInstalledSnapshot(
   };
   const journal = Journal.open({ ...options, observer });
   const { index, term, membership } = mark;
+  // Damage may move the start of the log, with which the state is compared.
+  journal.verify((index + 1) as LogIndex);
   if (journal.isNew) journal.close(() => done(false));
   else if (reaches(journal, mark)) journal.close(() => done(true));
   else journal.resetTo({ index, term, membership: encodeMembership(membership) });
