@@ -9,6 +9,8 @@ export interface IntegritySymptoms {
   readonly name: string;
   readonly storeDamage: StoreCorruption | undefined;
   readonly journalDamage: JournalCorruption | undefined;
+  /** See `JournalGap`. */
+  readonly gap: { readonly lastIndex: number; readonly absentMembers: readonly string[] | undefined } | undefined;
   readonly isShared: boolean;
   readonly rejectedBy: IntegrityHistory['rejectedBy'];
   readonly repair: IntegrityReaction['repair'];
@@ -55,7 +57,7 @@ export function diagnoseMemberIntegrity(symptoms: IntegritySymptoms): IntegrityD
 }
 
 function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, string]> {
-  const { name, storeDamage, journalDamage, rejectedBy, repair, disputes, missingVoters, stalledAt } = symptoms;
+  const { name, storeDamage, journalDamage, gap, rejectedBy, repair, disputes, missingVoters, stalledAt } = symptoms;
   const unlessRepairing = (condition: MemberCondition) =>
     repair === 'running' ? MemberCondition.REPAIRING : condition;
   if (storeDamage !== undefined) {
@@ -66,6 +68,12 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
   } else if (rejectedBy !== undefined) {
     const cause = rejectedBy === 'majority' ? 'differs from that of the majority' : 'was rejected by an operator';
     yield [unlessRepairing(MemberCondition.DIVERGED), `The namespace of ${name} ${cause}. ${repairText(symptoms)}`];
+  } else if (gap !== undefined) {
+    // The other namenodes would take `DAMAGED` for damage in the store that they share.
+    yield [
+      symptoms.isShared ? MemberCondition.JOURNAL_DAMAGED : unlessRepairing(MemberCondition.DAMAGED),
+      `The store of ${name} lacks the entries up to ${gap.lastIndex}, which damage in its journal hides. ${gapText(symptoms, gap.absentMembers)}`,
+    ];
   } else if (disputes.length > 0) {
     const next = symptoms.isShared
       ? 'Restart these namenodes.'
@@ -114,6 +122,15 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
 
 function obstacleText({ obstacle }: IntegritySymptoms): string | undefined {
   return obstacle && `Its state transfer has failed on ${obstacle.name}, and will be retried: ${obstacle.reason}.`;
+}
+
+function gapText(symptoms: IntegritySymptoms, absentMembers: readonly string[] | undefined): string {
+  if (absentMembers === undefined) return 'It is fetching them.';
+  if (symptoms.repair !== 'no source' && symptoms.repair !== 'remote store') return repairText(symptoms);
+  const guide = 'see "A namenode waits for hidden entries" in docs/guides/emergencies/damaged-member.md';
+  return absentMembers.length === 0
+    ? `No member has the next one. If that lasts, ${guide}.`
+    : `It waits for ${absentMembers.join(' and ')}, which may have the only intact copy. If that copy is lost for good, ${guide}.`;
 }
 
 function repairText(symptoms: IntegritySymptoms): string {

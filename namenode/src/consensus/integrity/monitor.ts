@@ -80,11 +80,13 @@ export class IntegrityMonitor {
   private announced: IntegrityDiagnosis = { condition: MemberCondition.HEALTHY };
   private nextRepair = { atMs: 0, attempts: 0 };
   private nextTickMs = 0;
+  private hadGap: boolean;
 
   constructor(deps: IntegrityMonitorDeps) {
     const { replicator, state, history, clock } = deps;
     this.deps = deps;
     this.isShared = state?.isShared === true;
+    this.hadGap = replicator.gap !== undefined;
     this.comparison = new StoreDigestComparison(history.current.mismatches);
     this.ticks = new PeriodicTask(
       clock,
@@ -106,12 +108,14 @@ export class IntegrityMonitor {
 
   /** Must be called before the replicator starts. */
   start(): void {
-    const { replicator, state, history } = this.deps;
+    const { replicator, state, history, log } = this.deps;
     this.tickSoon();
     // With a remote store, a restart discards all that could differ from the other namenodes.
     if (this.isShared) history.update({ rejectedBy: undefined });
     if (state === undefined) return;
-    replicator.loop.listener = { onApplied: () => this.recordDigest(), onReplaced: () => this.onReplaced() };
+    const { gap } = replicator;
+    if (gap) log.warn('fetching entries that damage in the journal hides', { from: gap.firstIndex, to: gap.lastIndex });
+    replicator.loop.listener = { onApplied: () => this.onApplied(), onReplaced: () => this.onReplaced() };
     state.store.onDamage = (damage) => {
       if (!this.ticks.isStarted) return;
       this.enforce();
@@ -223,6 +227,14 @@ export class IntegrityMonitor {
     if (!this.needsRepair) this.comparison.record({ index: machine.appliedIndex, digest: store.digest });
   }
 
+  private onApplied(): void {
+    this.recordDigest();
+    if (!this.hadGap || this.deps.replicator.gap !== undefined) return;
+    this.hadGap = false;
+    this.enforce();
+    this.tickSoon();
+  }
+
   private onReplaced(): void {
     const { history, clock } = this.deps;
     if (this.needsRepair) this.repairCount++;
@@ -246,6 +258,7 @@ export class IntegrityMonitor {
     const stage = damage && this.stageOf(damage.lastIndex);
     return {
       isStoreDamaged: this.storeDamage !== undefined,
+      hasGap: replicator.gap !== undefined,
       rejectedBy: this.rejectedBy,
       isDisputed: this.disputes().length > 0,
       isShared: this.isShared,
@@ -368,10 +381,12 @@ export class IntegrityMonitor {
     const { replicator, group, history, clock } = this.deps;
     const nameOf = (peer: PeerId): string => group.members.find(({ id }) => id === peer)?.name ?? `member ${peer}`;
     const obstacle = this.deps.obstacle();
+    const { gap } = replicator;
     return {
       name: nameOf(group.self),
       storeDamage: this.storeDamage,
       journalDamage: replicator.journalChecks.damage?.cause,
+      gap: gap && { lastIndex: gap.lastIndex, absentMembers: gap.absentMembers?.map(nameOf) },
       isShared: this.isShared,
       rejectedBy: this.rejectedBy,
       repair: reactToDamage(this.facts()).repair,

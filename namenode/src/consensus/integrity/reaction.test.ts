@@ -4,6 +4,7 @@ import { type IntegrityFacts, reactToDamage } from './reaction.js';
 
 const HEALTHY_FOLLOWER: IntegrityFacts = {
   isStoreDamaged: false,
+  hasGap: false,
   rejectedBy: undefined,
   isDisputed: false,
   isShared: false,
@@ -29,6 +30,10 @@ const TABLE: [Partial<IntegrityFacts>, string][] = [
   [{ isStoreDamaged: true, peerState: 'none' }, 'serves, no source'],
   [{ isStoreDamaged: true, peerState: 'none', isBlocked: true }, 'no source'],
   [{ isStoreDamaged: true, peerState: 'none', isFetching: true }, 'running'],
+
+  [{ hasGap: true }, 'due'],
+  [{ hasGap: true, peerState: 'none' }, 'no source'],
+  [{ hasGap: true, isShared: true }, 'remote store'],
 
   [{ isDisputed: true }, ''],
   [{ isDisputed: true, isLeader: true }, 'serves'],

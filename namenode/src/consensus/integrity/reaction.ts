@@ -6,6 +6,8 @@ import type { IntegrityHistory } from './history.js';
 /** What a member knows about itself and the others. */
 export interface IntegrityFacts {
   readonly isStoreDamaged: boolean;
+  /** Its state lacks entries that damage in its journal hides. It fetches them, unless a state arrives first. */
+  readonly hasGap: boolean;
   readonly rejectedBy: IntegrityHistory['rejectedBy'];
   /** Its state differs from another one, and there is no majority. */
   readonly isDisputed: boolean;
@@ -41,10 +43,10 @@ export interface IntegrityReaction {
 /** The smallest reaction that keeps damaged data from being served, and leads to its repair. */
 export function reactToDamage(facts: IntegrityFacts): IntegrityReaction {
   const { isShared, rejectedBy, isDisputed } = facts;
-  if (facts.isStoreDamaged || rejectedBy !== undefined) {
+  if (facts.isStoreDamaged || facts.hasGap || rejectedBy !== undefined) {
     // Without a better namenode, this one serves the calls whose rows pass their checks.
     const hasBetterPeer = facts.peerState !== 'none' && (!isShared || rejectedBy !== undefined);
-    const isWithdrawn = hasBetterPeer || facts.isBlocked || facts.isFetching;
+    const isWithdrawn = hasBetterPeer || facts.hasGap || facts.isBlocked || facts.isFetching;
     return { isTrusted: false, isWithdrawn, repair: repairOf(facts), journal: undefined };
   }
   const isTrusted = !isDisputed && !(isShared && facts.isDamageReported);

@@ -66,6 +66,11 @@ export class JournalContents {
     return { cause: damaged.get(segments[at]!)!, lastIndex: lastValidLogIndexInSegment(segments, at) };
   }
 
+  /** The paths of all files, oldest first, including those that damage separates from the log. */
+  get paths(): string[] {
+    return [...(this.detached?.paths ?? []), ...this.segments.map(({ path }) => path)];
+  }
+
   get isActiveDamaged(): boolean {
     return this.damaged.has(this.active!);
   }

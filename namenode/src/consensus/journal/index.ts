@@ -1,3 +1,4 @@
+export type { CommittedEntries, CommittedRange } from './committed-entries.js';
 export { JournalCorruption, orJournalCorruption } from './corruption.js';
 export { journalHasEntry } from './has-entry.js';
 export type { LogResetPosition } from './headers.js';

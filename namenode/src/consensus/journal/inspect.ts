@@ -19,18 +19,21 @@ export interface JournalCopySummary {
   readonly log: LogRange;
   readonly memberships: JournalContents['memberships'];
   readonly owner: PeerId;
+  readonly damage: JournalContents['damage'];
 }
 
 /**
  * Recovers the journal in `directory`, checks all its frames, and closes it. Returns undefined if the directory has no
  * journal. Throws JournalCorruption.
+ * @param skipsDamage the log may begin after damage, as at the start of a member
  */
-export function inspectJournal(disk: Disk, directory: string): JournalCopySummary | undefined {
+export function inspectJournal(disk: Disk, directory: string, skipsDamage = false): JournalCopySummary | undefined {
   const log = new JournalContents(recoverJournal(disk, directory));
   const { active, segments } = log;
   if (active === undefined) return undefined;
   try {
-    if (log.damage !== undefined) throw log.damage.cause;
+    if (skipsDamage) log.verify(log.firstIndex);
+    else if (log.damage !== undefined) throw log.damage.cause;
     while (log.readAhead(Number.POSITIVE_INFINITY));
   } finally {
     for (const { file } of segments) file.close();
@@ -46,5 +49,6 @@ export function inspectJournal(disk: Disk, directory: string): JournalCopySummar
     log,
     memberships: log.memberships,
     owner: active.header.owner,
+    damage: log.damage,
   };
 }

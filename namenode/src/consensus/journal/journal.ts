@@ -4,6 +4,7 @@ import type { Clock, Disk, Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { HardState, JournalLoss, LogEntry, PeerId, PersistedRaftLog } from '../raft/index.js';
 import { JournalWriteBatch } from './batch.js';
+import { type CommittedEntries, type CommittedRange, readCommittedEntries } from './committed-entries.js';
 import { JournalContents } from './contents.js';
 import { JournalCorruption } from './corruption.js';
 import type { JournalSegment } from './extents.js';
@@ -203,6 +204,11 @@ export class Journal implements PersistedRaftLog {
 
   read(from: LogIndex, to: LogIndex, maxBytes: number): LogEntry[] {
     return this.contents.read(from, to, maxBytes);
+  }
+
+  /** See `readCommittedEntries`. Only allowed if the journal has an owner. */
+  readCommitted(range: CommittedRange): CommittedEntries {
+    return readCommittedEntries(this.disk, this.contents.paths, this.identity!.journalId, range);
   }
 
   /** See `JournalContents.verify`. Only allowed at the start, because it may raise `firstIndex`. */

@@ -80,6 +80,22 @@ export function detachBefore(
   return { paths: [...(detached?.paths ?? []), ...older.map(({ path }) => path)], cause };
 }
 
+/** Opens a whole file for `use`. Returns undefined if it is missing or has no intact header, or if `use` meets damage. */
+export function withIntactSegment<T>(disk: Disk, path: string, use: (segment: JournalSegment) => T): T | undefined {
+  if (!disk.exists(path)) return undefined;
+  const file = disk.open(path);
+  try {
+    const end = file.size();
+    const result = orJournalCorruption(() => {
+      const header = readHeader({ path, file }, end);
+      return header && use({ path, file, header, end, reserved: end });
+    });
+    return result instanceof JournalCorruption ? undefined : result;
+  } finally {
+    file.close();
+  }
+}
+
 function hasOtherVoters({ header }: JournalSegment, { memberships }: JournalSegmentContent): boolean {
   const data = memberships.at(-1)?.data ?? header.membership;
   return data.length > 0 && decodeMembership(data).voters.some((voter) => voter !== header.owner);

@@ -6,8 +6,14 @@ import { RFS_VERSION } from '@rfs/base/metrics';
 import { failure } from '@rfs/protocol/exceptions';
 import { type ProtocolTable, type RpcCall, withAuthorization } from '@rfs/protocol/rpc';
 import type { ServicePolicy } from '@rfs/protocol/users';
-import type { DatanodesOfReleaseProto, DescribeGroupResponseProto, NextVersionProto } from '../../generated/raft.js';
+import type {
+  DatanodesOfReleaseProto,
+  DescribeGroupResponseProto,
+  HandshakeRequestProto,
+  NextVersionProto,
+} from '../../generated/raft.js';
 import type { IntegrityMonitor } from '../integrity/index.js';
+import type { CommittedRange } from '../journal/index.js';
 import { encodeMembership, type RaftMessage } from '../raft/index.js';
 import {
   decodeRaftMember,
@@ -56,11 +62,9 @@ const NOTHING = {};
 export function addMemberProtocols(table: ProtocolTable, services: MemberProtocolDeps, log: Logger): void {
   const { replicator, membershipManager } = services;
   table.add(peerProtocol, {
-    handshake: (call, { clusterId, from, to, address, incarnationId }) => {
-      const refusal =
-        checkHandshake(services, clusterId, to) ??
-        checkIncarnation(services, incarnationId) ??
-        checkAdmitted(services, from);
+    handshake: (call, sender) => {
+      const { clusterId, from, to, address } = sender;
+      const refusal = checkSender(services, sender);
       if (refusal !== undefined) {
         // When a node joins, the members connect to it before the node knows that it is a member.
         if (refusal.code !== 'RetriableException')
@@ -93,6 +97,15 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberProtoco
     report: (call, report) => {
       services.onReport(report);
       call.reply(NOTHING);
+    },
+    readEntries: (call, { sender, firstIndex, lastIndex, lastTerm }) => {
+      const refusal = checkSender(services, sender);
+      if (refusal !== undefined) {
+        call.fail(refusal);
+        return;
+      }
+      const { previousTerm, entries } = replicator.readCommitted({ firstIndex, lastIndex, lastTerm } as CommittedRange);
+      call.reply({ previousTerm, entries: [...entries] });
     },
   });
   table.add(raftGroupProtocol, {
@@ -150,6 +163,15 @@ function runOnLeader(
   if (isFailure(elsewhere)) call.fail(elsewhere);
   else if (elsewhere !== undefined) call.reply({ leaderRpc: elsewhere.rpc });
   else give((refusal) => (refusal === undefined ? call.reply({ leaderRpc: undefined }) : call.fail(refusal)));
+}
+
+/** Rejects a sender that belongs to another group, or means another member. */
+function checkSender(services: MemberProtocolDeps, sender: HandshakeRequestProto): Failure | undefined {
+  return (
+    checkHandshake(services, sender.clusterId, sender.to) ??
+    checkIncarnation(services, sender.incarnationId) ??
+    checkAdmitted(services, sender.from)
+  );
 }
 
 function checkHandshake({ group, clusterId }: MemberProtocolDeps, foreign: string, to: number): Failure | undefined {

@@ -11,7 +11,12 @@ export { HaTransitions } from './ha-transitions.js';
 export { addMemberProtocols, addRaftGroupProtocol, describeRaftGroup, type GroupProtocolDeps } from './handlers.js';
 export { JournalNodeStateTransfer } from './journal-node-transfer.js';
 export { type ElectionTiming, PeerLinks } from './links.js';
-export { createActiveLeaderProbe, describeAllMembers, exchangeRaftGroupClaims } from './member-calls.js';
+export {
+  createActiveLeaderProbe,
+  createCommittedEntryFetcher,
+  describeAllMembers,
+  exchangeRaftGroupClaims,
+} from './member-calls.js';
 export { type ActiveLeaderProbe, MembershipManager } from './membership-manager.js';
 export { MEMBER_CONNECTION_TIMEOUTS, type MemberRpcContext, raftGroupProtocol } from './protocol.js';
 export { RaftSnapshotClient } from './snapshot-client.js';

@@ -1,9 +1,14 @@
 import { requireAddress } from '@rfs/base/address';
 import { type Failure, isFailure } from '@rfs/base/failure';
+import type { Term } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
 import { callAsync, RpcClient } from '@rfs/protocol/rpc';
-import type { DescribeGroupResponseProto, GroupClaimProto } from '../../generated/raft.js';
-import { peerAddress } from '../replicator/index.js';
+import type { DescribeGroupResponseProto, GroupClaimProto, ReadEntriesResponseProto } from '../../generated/raft.js';
+import type { CommittedEntries } from '../journal/index.js';
+import type { LogEntry, PeerId } from '../raft/index.js';
+import { type CommittedEntryFetcher, peerAddress } from '../replicator/index.js';
 import type { ActiveLeaderProbe } from './membership-manager.js';
+import type { RaftPeerConnectionContext } from './peer.js';
 import { MEMBER_CONNECTION_TIMEOUTS, type MemberRpcContext, peerProtocol, raftGroupProtocol } from './protocol.js';
 
 /** Also limits the handshake, because callers wait for all members, and one of them may be frozen. */
@@ -40,6 +45,34 @@ export function exchangeRaftGroupClaims(
   claim: GroupClaimProto,
 ): Promise<GroupClaimProto | Failure> {
   return callMember(caller, address, (client) => callAsync(client, peerProtocol, 'exchangeClaims', claim));
+}
+
+/** A fetcher that sends `readEntries` requests. */
+export function createCommittedEntryFetcher(
+  context: Pick<RaftPeerConnectionContext, 'self' | 'clusterId' | 'incarnationId'> & MemberRpcContext,
+  addressOf: (id: PeerId) => string | undefined,
+): CommittedEntryFetcher {
+  return (to, range, done) => {
+    const address = addressOf(to);
+    if (address === undefined) {
+      done(failure('ConnectException', `The address of member ${to} is unknown`));
+      return;
+    }
+    const sender = { clusterId: context.clusterId(), from: context.self(), to, incarnationId: context.incarnationId() };
+    const read = (client: RpcClient): Promise<CommittedEntries | Failure> =>
+      new Promise((resolve) =>
+        client.call(peerProtocol, 'readEntries', { sender, ...range }, (response) =>
+          resolve(isFailure(response) ? response : copyEntries(response)),
+        ),
+      );
+    void callMember(context, address, read).then(done);
+  };
+}
+
+/** The data of a response is a view into a buffer that the connection may reuse. */
+function copyEntries({ previousTerm, entries }: ReadEntriesResponseProto): CommittedEntries {
+  const copies = entries.map((entry) => ({ ...entry, data: Buffer.from(entry.data) }));
+  return { previousTerm: previousTerm as Term, entries: copies as unknown as LogEntry[] };
 }
 
 /** Makes calls to a member port over a dedicated connection. */

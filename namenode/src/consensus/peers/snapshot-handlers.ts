@@ -51,7 +51,7 @@ export function addRaftSnapshotProtocol(
     journalStart: (call) => {
       const start = replicator.retention.journalStart;
       if (start === undefined) {
-        call.fail(failure('RetriableException', 'This node has no group yet'));
+        call.fail(failure('RetriableException', 'This node has no group yet, or is repairing its journal'));
         return;
       }
       const { index, term, membership } = start;

@@ -19,17 +19,20 @@ export {
   checkSoleVoterJournalIntact,
   FIRST_MEMBER_ID,
   hasOtherNamenodeIn,
+  isGapFillable,
   isSoleVoterIn,
   readJournalRoster,
   reportStoreBehindJournal,
 } from './start.js';
 export type {
+  CommittedEntryFetcher,
   Defer,
   LinearizableReadSink,
   LogApplier,
   ProposalSink,
   RaftSnapshotRequirement,
   ReplicationObserver,
+  SharedState,
   StartupJournalView,
   StateTransfer,
 } from './types.js';

@@ -2,7 +2,7 @@ import { loadConfig, replicatorOptions } from '@rfs/base/config';
 import type { Clock, Disk, Random } from '@rfs/base/env';
 import { JOURNAL_WRITE_BYTES } from '../journal/index.js';
 import type { RaftMessage } from '../raft/index.js';
-import type { Defer, LogApplier, ReplicationObserver, StateTransfer } from './types.js';
+import type { CommittedEntryFetcher, Defer, LogApplier, ReplicationObserver, StateTransfer } from './types.js';
 
 /** The limits of the replicator, and what happens when they are reached. */
 export type ReplicatorLimits = Readonly<typeof DEFAULT_REPLICATOR_LIMITS>;
@@ -69,6 +69,8 @@ export interface ReplicatorOptions {
   readonly peers?: RaftTransport;
   /** Undefined if no state can be fetched. A member whose next entry has been compacted then cannot catch up. */
   readonly transfer?: StateTransfer;
+  /** Undefined if no entries can be fetched. A namenode whose journal has a gap then does not start. */
+  readonly fetchEntries?: CommittedEntryFetcher;
   /** Returns the data of the identity entry when a new cluster is created. Called at most once. */
   readonly identity: () => Uint8Array;
   /** Returns the context of a new cluster's first membership. Called after `identity`. */

@@ -3,7 +3,7 @@ import type { Failure } from '@rfs/base/failure';
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { StoreCorruption } from '@rfs/base/store';
-import { Journal, type JournalObserver } from '../journal/index.js';
+import { type CommittedEntries, type CommittedRange, Journal, type JournalObserver } from '../journal/index.js';
 import {
   type JournalLoss,
   type LogEntry,
@@ -19,6 +19,7 @@ import {
 import { ApplyLoop, type ApplyLoopEntrySource } from './apply-loop.js';
 import { HungDiskMonitor } from './disk-monitor.js';
 import { ElectionClock } from './election-clock.js';
+import { JournalGap } from './journal-gap.js';
 import { LeadershipTracker } from './members/leadership.js';
 import { EMPTY_MEMBER_ROSTER, type MemberRoster } from './members/roster.js';
 import { DEFAULT_REPLICATOR_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from './options.js';
@@ -41,6 +42,7 @@ import {
   checkJournalAtStartup,
   createRaftCore,
   hasOtherNamenodeIn,
+  isGapFillable,
   isJournalBlank,
   isSoleVoterIn,
   journalHasAppliedEntry,
@@ -74,6 +76,8 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   /** Decides which part of the journal must be kept. */
   readonly retention: JournalRetention;
   private readonly installer: RaftSnapshotInstaller;
+  /** The gap that the start has found, even if it is filled by now. */
+  readonly initialGap: JournalGap | undefined;
   readonly spaceGuard: DiskSpaceGuard;
   readonly disks: HungDiskMonitor;
   private readonly elections: ElectionClock | undefined;
@@ -101,6 +105,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     applier.opened?.(Math.max(commit, this.journal.firstIndex - 1) as LogIndex, this.journal);
     this.loop = new ApplyLoop(applier, this, clock, defer, observer, this.limits);
     this.installer = new RaftSnapshotInstaller(options.transfer, this.journal, this.loop, this);
+    this.initialGap = this.findGap();
     this.spaceGuard = new DiskSpaceGuard(
       this.journal,
       applier,
@@ -123,7 +128,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
    */
   static open(options: ReplicatorOptions): RaftReplicator {
     const replicator = new RaftReplicator(options);
-    checkJournalAtStartup(replicator.journal, options);
+    checkJournalAtStartup(replicator.journal, options, replicator.gap !== undefined);
     return replicator;
   }
 
@@ -186,7 +191,18 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
 
   /** True while this member only votes and stores the log, like a journal node, because its state must not be used. */
   get isWithdrawn(): boolean {
-    return this.withdrawn || (this.loop.damage !== undefined && this.core?.isSoleVoter !== true);
+    if (this.withdrawn || this.gap !== undefined) return true;
+    return this.loop.damage !== undefined && this.core?.isSoleVoter !== true;
+  }
+
+  /** Defined while the state lacks entries that damage in the journal hides. */
+  get gap(): JournalGap | undefined {
+    return this.initialGap?.isOpen ? this.initialGap : undefined;
+  }
+
+  /** See `Journal.readCommitted`. */
+  readCommitted(range: CommittedRange): CommittedEntries {
+    return this.journal.readCommitted(range);
   }
 
   /** Sets `isWithdrawn` at once. The consequences follow later, so this may be called in the middle of a read. */
@@ -390,7 +406,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
 
   /** @inheritdoc ApplyLoopEntrySource */
   entries(from: LogIndex, to: LogIndex, maxBytes: number, maxCount: number): LogEntry[] {
-    const entries = this.core!.entries(from, to, maxBytes, maxCount);
+    const entries = (this.gap ?? this.core!).entries(from, to, maxBytes, maxCount);
     if (entries.length === 0) throw this.journal.damage!.cause;
     return entries;
   }
@@ -400,7 +416,8 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     const applied = entries[entries.length - 1]!.index;
     // A client gets its response only after the entry is durable on this member too.
     assert(applied <= this.journal.lastIndex, 'an entry was applied before it was durable');
-    this.core!.applied(applied);
+    if (applied <= (this.initialGap?.lastIndex ?? 0)) this.advanceGap();
+    else this.core!.applied(applied);
     for (let i = 0; i < entries.length; i++) {
       const index = entries[i]!.index;
       this.proposals.take(index)?.applied(results[i], index);
@@ -437,11 +454,29 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   private begin(joined?: Membership): void {
     const core = createRaftCore(this.journal, this.options, joined);
     this.core = core;
-    this.isStateAhead = this.loop.damage === undefined && !journalHasAppliedEntry(this.journal, this.options.applier);
+    const isBehind = this.loop.damage !== undefined || this.gap !== undefined;
+    this.isStateAhead = !isBehind && !journalHasAppliedEntry(this.journal, this.options.applier);
     if (core.isSoleVoter) core.campaign();
     this.elections?.start(core);
     this.processReady();
+    this.gap?.advance();
     preloadEntriesForPeers(this.journal, core.membership, this.options.defer);
+  }
+
+  private findGap(): JournalGap | undefined {
+    const { journal, loop, installer } = this;
+    const { applier, clock, fetchEntries: fetch } = this.options;
+    if (fetch === undefined || loop.damage !== undefined || !isGapFillable(journal, loop.appliedIndex))
+      return undefined;
+    const { shared } = applier;
+    const skipTo = (index: LogIndex): boolean => shared !== undefined && installer.skipTo(this.core!, shared, index);
+    return new JournalGap({ journal, loop, appliedTerm: (shared ?? applier).appliedTerm!, fetch, skipTo, clock });
+  }
+
+  /** Continues after entries of the gap were applied: with its next batch, or with the log. */
+  private advanceGap(): void {
+    this.initialGap!.advance();
+    if (this.gap === undefined) this.loop.raise(this.core!.applicable());
   }
 
   /** Does the work that the core asks for, in the order that `RaftReady` requires. */
@@ -456,7 +491,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
       this.deliver(this.pendingAppends.begin(ready));
       if (ready.snapshot !== null) this.installer.begin(ready.snapshot, core.leader);
       this.reads.confirmed(ready.readStates);
-      if (ready.committed !== null) this.loop.raise(ready.committed.to);
+      if (ready.committed !== null && this.gap === undefined) this.loop.raise(ready.committed.to);
       this.checkLeadership(core);
     }
     if (!this.isWithdrawn) this.reads.release(this.loop.appliedIndex);
@@ -532,6 +567,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     this.isStopped = true;
     this.loop.stop();
     this.installer.stop();
+    this.initialGap?.stop();
     this.spaceGuard.stop();
     this.elections?.stop();
     this.retention.stop();

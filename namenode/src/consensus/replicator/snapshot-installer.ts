@@ -4,7 +4,7 @@ import type { Journal } from '../journal/index.js';
 import { journalHasEntry } from '../journal/index.js';
 import { encodeMembership, type PeerId, type RaftCore, type RaftSnapshotMeta } from '../raft/index.js';
 import type { ApplyLoop } from './apply-loop.js';
-import type { RaftSnapshotRequirement, StateTransfer } from './types.js';
+import type { RaftSnapshotRequirement, SharedState, StateTransfer } from './types.js';
 
 /** The receiver of a fetched snapshot. */
 export interface RaftSnapshotInstallTarget {
@@ -82,12 +82,6 @@ export class RaftSnapshotInstaller {
       minIndex: Math.max(1, core.appliedIndex) as LogIndex,
       accept: (got) => got.index <= core.applicable() && journalHasEntry(journal, got),
     };
-    const resume = (index: LogIndex): void => {
-      this.isBusy = false;
-      core.applied(index);
-      loop.restart(index);
-      loop.raise(core.applicable());
-    };
     transfer.fetch(requirement, from, (got) => {
       if (this.stopped) return;
       if (got instanceof Error) target.failed(got);
@@ -97,10 +91,22 @@ export class RaftSnapshotInstaller {
       } else {
         transfer.install((error) => {
           if (error !== null) target.failed(error);
-          else if (!this.stopped) resume(got.index);
+          else this.resume(core, got.index);
         });
       }
     });
+  }
+
+  /**
+   * Moves a shared state to the entry `index`, after which the journal continues. Returns false if the store lacks that
+   * entry, or a transfer is running.
+   */
+  skipTo(core: RaftCore, state: SharedState, index: LogIndex): boolean {
+    if (this.isBusy || state.storedIndex < index) return false;
+    this.isBusy = true;
+    this.loop.hold();
+    state.skipTo(index, () => this.resume(core, index));
+    return true;
   }
 
   /** The journal is durable up to `ticket`. */
@@ -113,6 +119,14 @@ export class RaftSnapshotInstaller {
   stop(): void {
     this.stopped = true;
     this.transfer?.close();
+  }
+
+  private resume(core: RaftCore, index: LogIndex): void {
+    if (this.stopped) return;
+    this.isBusy = false;
+    core.applied(index);
+    this.loop.restart(index);
+    this.loop.raise(core.applicable());
   }
 
   private fetched(got: RaftSnapshotMeta | null | Error): void {

@@ -48,21 +48,31 @@ export function hasOtherNamenodeIn(journal: Pick<Journal, 'memberships' | 'owner
   );
 }
 
-/** Reports a store from which the journal does not continue as damaged, if another namenode can replace it. */
+/** True if damage hides entries after `appliedIndex`, and there are other members that may have them. */
+export function isGapFillable(
+  journal: Pick<Journal, 'memberships' | 'owner' | 'firstIndex' | 'damage'>,
+  appliedIndex: number,
+): boolean {
+  if (journal.damage === undefined || appliedIndex >= journal.firstIndex - 1) return false;
+  return readJournalRoster(journal)?.members.some(({ id }) => id !== journal.owner) === true;
+}
+
+/** Reports a store from which an intact journal does not continue as damaged, if another namenode can replace it. */
 export function reportStoreBehindJournal(
   store: { report(damage: StoreCorruption): void },
   appliedIndex: number,
   journal: StartupJournalView,
 ): void {
-  if (appliedIndex < journal.firstIndex - 1 && hasOtherNamenodeIn(journal))
+  if (appliedIndex < journal.firstIndex - 1 && journal.damage === undefined && hasOtherNamenodeIn(journal))
     store.report(new StoreCorruption('it is older than the journal'));
 }
 
 /**
  * Checks that the journal continues from the state machine's applied index, and that an empty journal is allowed.
  * Throws StartRefused or JournalCorruption.
+ * @param fillsGap true if the entries between the state and the journal will be fetched
  */
-export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptions): void {
+export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptions, fillsGap: boolean): void {
   const { directory, alone, joins } = options;
   const applied = options.applier.appliedIndex;
   if (isJournalBlank(journal)) {
@@ -80,7 +90,7 @@ export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptio
       throw entriesLost(applied, directory, `ends with ${journal.lastIndex}`);
     journal.setLoss('unknown');
   }
-  if (applied < journal.firstIndex - 1 && options.applier.unusable === undefined)
+  if (applied < journal.firstIndex - 1 && options.applier.unusable === undefined && !fillsGap)
     throw journal.damage?.cause ?? entriesLost(applied, directory, `starts with ${journal.firstIndex}`);
   if (journal.memberships.length === 0 && joins === true && applied === 0) return;
   if (journal.memberships.length === 0)

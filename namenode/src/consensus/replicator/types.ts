@@ -1,7 +1,7 @@
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import type { StoreCorruption } from '@rfs/base/store';
-import type { Journal } from '../journal/index.js';
+import type { CommittedEntries, CommittedRange, Journal } from '../journal/index.js';
 import type { LogEntry, PeerId, RaftSnapshotMeta } from '../raft/index.js';
 
 /** The subset of the journal that an applier may query at startup. */
@@ -16,6 +16,8 @@ export interface LogApplier {
   readonly appliedIndex: LogIndex;
   /** The term of that entry, if the state is on the same machine as the journal and must never be ahead of it. */
   readonly appliedTerm?: Term;
+  /** Set if the namenodes share one store. */
+  readonly shared?: SharedState;
   /** Set, at the latest by `opened`, if no entry can be applied until the state has been replaced. */
   readonly unusable?: StoreCorruption | undefined;
   /** True if so much applied data is waiting to be flushed to disk that the next batches should wait. */
@@ -34,6 +36,23 @@ export interface LogApplier {
    */
   applyBatch(entries: readonly LogEntry[], results: unknown[]): void;
 }
+
+/** A state in a store that other namenodes advance too. */
+export interface SharedState {
+  /** The term of the last entry in this member's view of the store. */
+  readonly appliedTerm: Term;
+  /** The last entry that the store is known to have durably. */
+  readonly storedIndex: LogIndex;
+  /** Continues after the entry `index`, which the store must have. Calls `done` when the state has at least that entry. */
+  skipTo(index: LogIndex, done: () => void): void;
+}
+
+/** Requests the beginning of a range from another member. Calls `done` once, with an unverified response. */
+export type CommittedEntryFetcher = (
+  from: PeerId,
+  range: CommittedRange,
+  done: (response: CommittedEntries | Failure) => void,
+) => void;
 
 /** Receives the result of a proposal, exactly once. */
 export interface ProposalSink<Result = unknown> {

@@ -9,12 +9,14 @@ import type { IntegrityHistoryStore } from '../../consensus/integrity/index.js';
 import {
   type ConflictingGroupMonitor,
   createActiveLeaderProbe,
+  createCommittedEntryFetcher,
   HaTransitions,
   type MemberRpcContext,
   PeerLinks,
   RaftGroupJoiner,
   RaftSnapshotClient,
 } from '../../consensus/peers/index.js';
+import type { PeerId } from '../../consensus/raft/index.js';
 import {
   checkSoleVoterJournalIntact,
   encodeRoster,
@@ -83,14 +85,17 @@ export async function openRaftMember(
     identity: new RpcClientIdentity(random.fork(component)),
     clock,
   });
+  const sender = {
+    self: (): PeerId => group.self,
+    clusterId: (): string => assembled.clusterId(),
+    incarnationId: (): number | undefined => group.incarnation?.id,
+  };
   const links: PeerLinks = await lifecycle.open(
     'links to members',
     () =>
       new PeerLinks(electionTimingOf(config, nodeConfig), {
         ...callerFor('peers'),
-        self: () => group.self,
-        clusterId: () => assembled.clusterId(),
-        incarnationId: () => group.incarnation?.id,
+        ...sender,
         durableIndexReport: () => replicator.retention.durableIndexReport,
         log,
         stuckMs: Math.max(STUCK_MS, STUCK_TIMEOUTS * config.get(options.electionTimeoutMs)),
@@ -111,6 +116,7 @@ export async function openRaftMember(
       addressOf: (id) => links.addressOf(id),
       knownVersion: versions.known,
     }),
+    fetchEntries: createCommittedEntryFetcher({ ...callerFor('entries'), ...sender }, (id) => links.addressOf(id)),
     probeActive: createActiveLeaderProbe(callerFor('transfer')),
     raft: {
       observer: base.observer,

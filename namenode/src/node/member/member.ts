@@ -16,6 +16,7 @@ import {
   type RaftSnapshotClient,
 } from '../../consensus/peers/index.js';
 import {
+  type CommittedEntryFetcher,
   type Defer,
   JournalNodeApplier,
   type LogApplier,
@@ -67,6 +68,7 @@ export interface MemberDeps {
   readonly state: MemberState | undefined;
   readonly peers: NonNullable<ReplicatorOptions['peers']> & { broadcast(report: IntegrityReportProto): void };
   readonly snapshots: RaftSnapshotTransport & Pick<RaftSnapshotClient, 'journalStart'>;
+  readonly fetchEntries: CommittedEntryFetcher;
   readonly probeActive: ActiveLeaderProbe;
   readonly raft: Pick<ReplicatorOptions, 'observer' | 'limits' | 'alone' | 'identity' | 'context'>;
   readonly versions: MemberLogVersions;
@@ -118,6 +120,7 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
     knownVersion: versions.known,
     peers,
     transfer: fetcher ?? new JournalNodeStateTransfer(transport, (index, done) => onReset?.(index, done)),
+    fetchEntries: deps.fetchEntries,
     fatal: deps.fatal,
   });
   const group = new RaftGroupView(replicator);

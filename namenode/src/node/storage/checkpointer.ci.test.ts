@@ -111,7 +111,13 @@ test('a damaged store is given up only for an intact checkpoint from which the j
     restoreLocalCheckpoint(
       env,
       target,
-      { id: '0a', log: { firstIndex: firstIndex as LogIndex, lastIndex: 20 as LogIndex, term: () => term as Term } },
+      {
+        id: '0a',
+        owner: 1,
+        memberships: [],
+        damage: undefined,
+        log: { firstIndex: firstIndex as LogIndex, lastIndex: 20 as LogIndex, term: () => term as Term },
+      },
       DAMAGE,
     );
   await runAt(2);

@@ -8,6 +8,7 @@ import type { Disk } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import { StoreCorruption } from '@rfs/base/store';
 import { type JournalCopySummary, journalHasEntry } from '../../consensus/journal/index.js';
+import { isGapFillable } from '../../consensus/replicator/index.js';
 import { createLmdbStore, LMDB_FILE } from '../../store/index.js';
 import type { OfflineCommandEnv } from '../env.js';
 import { moveFileReplacing, removeDirectory, replaceDirectory } from './directories/copy.js';
@@ -53,25 +54,28 @@ export async function removeLocalCheckpoints(disk: Disk, nameDirectory: string, 
 /**
  * Replaces a damaged store by a copy of the checkpoint, from which the start replays the journal. After a crash in
  * between, the store is missing, which counts as damage again. Throws StartRefused, without a change, if there is no
- * intact checkpoint from which the journal continues.
+ * intact checkpoint from which the journal continues, if necessary with entries from other members. Throws
+ * JournalCorruption if damage in the journal is the reason.
  */
 export async function restoreLocalCheckpoint(
   env: Pick<OfflineCommandEnv, 'disk' | 'clock' | 'log'>,
   storeDirectory: string,
-  journal: Pick<JournalCopySummary, 'id' | 'log'> | undefined,
+  journal: Pick<JournalCopySummary, 'id' | 'log' | 'damage' | 'memberships' | 'owner'> | undefined,
   damage: StoreCorruption,
 ): Promise<void> {
   const nameDirectory = dirname(storeDirectory);
   const index = localCheckpointIndex(env.disk, nameDirectory, journal?.id);
   const refusal = (reason: string) => new StartRefused(`${storeDirectory}: ${damage.message}. ${reason}`);
-  if (journal === undefined || journal.log.lastIndex === 0 || index < journal.log.firstIndex - 1)
-    throw refusal('There is no checkpoint from which the journal continues');
+  const hasGap =
+    journal?.damage !== undefined && isGapFillable({ ...journal, firstIndex: journal.log.firstIndex }, index);
+  if (journal === undefined || journal.log.lastIndex === 0 || (index < journal.log.firstIndex - 1 && !hasGap))
+    throw journal?.damage?.cause ?? refusal('There is no checkpoint from which the journal continues');
   const path = localCheckpointPath(nameDirectory, index, journal.id);
   if (index > 0) {
     const position = await readClosedStoreLogPosition(env, path).catch((error) => {
       throw error instanceof StoreCorruption ? refusal(`${path} is damaged too: ${error.finding}`) : error;
     });
-    if (!journalHasEntry(journal.log, position)) throw refusal(`${path} does not belong to the journal`);
+    if (!hasGap && !journalHasEntry(journal.log, position)) throw refusal(`${path} does not belong to the journal`);
   }
   env.log.error('the store is damaged, and is rebuilt from the journal', {
     finding: damage.finding,

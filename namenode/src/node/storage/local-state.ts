@@ -126,7 +126,7 @@ async function openChecked(
   deps: NamenodeStateDeps,
 ): Promise<Awaited<ReturnType<typeof openStore>> & { readonly isRebuilt?: true }> {
   const { env, directories, history } = deps;
-  const readJournal = () => inspectJournal(directories.disk, directories.journal);
+  const readJournal = () => inspectJournal(directories.disk, directories.journal, true);
   const checkpointIndex = localCheckpointIndex(env.disk, directories.first);
   const maxBytes = startupStoreCheckBytes(history.current);
   const isThorough = maxBytes === Number.POSITIVE_INFINITY;

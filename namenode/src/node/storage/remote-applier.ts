@@ -1,16 +1,18 @@
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
-import type { LogIndex } from '@rfs/base/ids';
+import type { LogIndex, Term } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import { RowMiss, StoreCorruption } from '@rfs/base/store';
 import { journalHasEntry } from '../../consensus/journal/index.js';
 import type { LogEntry } from '../../consensus/raft/index.js';
 import {
   type Defer,
+  isGapFillable,
   isSoleVoterIn,
   type LogApplier,
   type RaftReplicator,
   readJournalRoster,
+  type SharedState,
   type StartupJournalView,
 } from '../../consensus/replicator/index.js';
 import {
@@ -85,6 +87,19 @@ export class RemoteStoreApplier implements LogApplier {
     return this.isJumping || this.deps.store.isFull || this.deps.clock.monotonicMs() < this.retryMs;
   }
 
+  get shared(): SharedState {
+    const { machine, store } = this.deps;
+    return {
+      get appliedTerm() {
+        return machine.appliedTerm as Term;
+      },
+      get storedIndex() {
+        return store.checkpoints.newest.index as LogIndex;
+      },
+      skipTo: (index, done) => this.skipTo(index, done),
+    };
+  }
+
   /** Throws StartRefused unless the store and the journal belong together. */
   opened(committed: LogIndex, journal: StartupJournalView): void {
     const { appliedIndex: index, appliedTerm: term, groupId: clusterId } = this.deps.machine;
@@ -92,12 +107,13 @@ export class RemoteStoreApplier implements LogApplier {
     if (index !== head.index) throw incomplete(index, head.index);
     const ours = readJournalRoster(journal)?.clusterId;
     if (ours && clusterId && ours !== clusterId) throw otherCluster(clusterId, ours);
-    if (index < journal.firstIndex - 1) throw journal.damage?.cause ?? tooOld(index, journal.firstIndex);
+    const isBehind = index < journal.firstIndex - 1;
+    if (isBehind && !isGapFillable(journal, index)) throw journal.damage?.cause ?? tooOld(index, journal.firstIndex);
     const isSoleVoter = journal.memberships.length === 0 ? this.deps.isAlone : isSoleVoterIn(journal);
     // Such a journal is rejected by `checkSoleVoterJournalIntact`, and its member then joins the others again.
     const isReplaced = !this.deps.isAlone && journal.loss === 'unknown';
     if (isSoleVoter && !isReplaced && index > journal.lastIndex) throw otherLog(index);
-    if (index > 0 && index <= committed && journal.term(index as LogIndex) !== term) throw otherLog(index);
+    if (index > 0 && !isBehind && index <= committed && journal.term(index as LogIndex) !== term) throw otherLog(index);
     this.appliedIndex = Math.min(index, committed) as LogIndex;
     this.openedIndex = index;
     this.isVerified = journalHasEntry(journal, { index, term });

@@ -29,6 +29,7 @@ export class CorruptibleMember {
   readonly caller: CrashTolerantNamenodeClient;
   /** Undefined while the process of `rfs up` runs. */
   process: NamenodeProcess | undefined;
+  private roleWords: string[] = [];
   readonly described: ClusterDescription['namenodes'][number];
 
   constructor(described: CorruptibleMember['described']) {
@@ -65,6 +66,10 @@ export class CorruptibleMember {
       .map((name) => join(journal, name));
   }
 
+  hasInJournal(text: string): boolean {
+    return this.segments.some((path) => readFileSync(path).includes(text));
+  }
+
   async stop(signal: 'SIGTERM' | 'SIGKILL' = 'SIGTERM'): Promise<void> {
     if (this.process !== undefined) return this.process.end(signal);
     if (isProcessAlive(this.pid)) (signal === 'SIGKILL' ? killHard : requestProcessStop)(this.pid);
@@ -72,8 +77,20 @@ export class CorruptibleMember {
   }
 
   start(environment?: Record<string, string>, ...words: string[]): NamenodeProcess {
-    this.process = new NamenodeProcess(['--conf', join(this.described.dir, 'conf'), ...words], environment);
+    this.process = new NamenodeProcess(
+      ['--conf', join(this.described.dir, 'conf'), ...this.roleWords, ...words],
+      environment,
+    );
     return this.process;
+  }
+
+  /** Restarts a namenode that was removed from its group as an empty journal node. */
+  async becomeJournalNode(): Promise<void> {
+    await this.stop();
+    for (const name of readdirSync(this.nameDirectory))
+      if (name !== 'cluster-secret') rmSync(join(this.nameDirectory, name), { recursive: true });
+    this.roleWords = ['-Drfs.namenode.role=journal'];
+    this.start();
   }
 
   /** Restarts the member with a state that passes its own verification, as after a nondeterministic bug. */

@@ -95,14 +95,14 @@ test('a majority starts from journals with damage in entries that their stores l
   await untilHealthy();
   for (const path of ['/ledger', '/later', '/last']) {
     await rfs(`fs -mkdir ${path}`);
-    for (const { caller } of members) assert.equal(await caller.exists(path), true);
+    await until(`all journals have ${path}`, () => members.every((member) => member.hasInJournal(path)));
   }
   await Promise.all(members.map((member) => member.stop('SIGKILL')));
   for (const { segments } of members.slice(1)) corruptTextInFile(segments.at(-1)!, '/ledger');
   for (const member of members) member.start();
   await untilHealthy();
   for (const { caller } of members) assert.equal(await caller.exists('/ledger'), true);
-  for (const { process } of members.slice(1)) assert.match(process!.log, /older than the journal/);
+  for (const { process } of members.slice(1)) assert.match(process!.log, /fetching entries that damage/);
 });
 
 test('a member whose configuration names no other members replaces its journal', async (t) => {

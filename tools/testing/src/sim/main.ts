@@ -16,6 +16,7 @@ its own world: the machines, the kinds of faults and jobs, their rates, timeouts
   --events N   events of a run, before all is left to become well again [${SIM_EVENTS}]
   --faults MS  between two faults, on average; 0 for none [as the seed says]
   --think MS   between two wishes of a client, on average [as the seed says]
+  --sole-namenode  the group has one namenode and two journal nodes
   --datanodes N  0 for files without blocks [as the seed says]
   --racks N    the datanodes are spread over so many racks [as the seed says]
   --workers N  the worker threads of each namenode [as the seed says]
@@ -46,6 +47,7 @@ const { values } = parseArgs({
     racks: { type: 'string' },
     workers: { type: 'string' },
     nameservices: { type: 'string' },
+    'sole-namenode': { type: 'boolean', default: false },
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
     caches: { type: 'boolean' },
@@ -83,6 +85,7 @@ function simulateAll(): void {
     ...(racks !== undefined && { racks: Number(racks) }),
     ...(workers !== undefined && { workers: Number(workers) }),
     ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
+    ...(values['sole-namenode'] && { voters: 3, journalNodes: 2 }),
     ...(values.upgrades && { upgrades: true }),
     ...(values.groups && { groups: true }),
     ...(values.ring && { ring: true }),
@@ -126,6 +129,7 @@ function again(seed: number): string {
     'npm run sim -- --seed',
     seed,
     ...given.map((name) => `--${name} ${values[name]}`),
+    ...(values['sole-namenode'] ? ['--sole-namenode'] : []),
     ...(values.upgrades ? ['--upgrades'] : []),
     ...(values.groups ? ['--groups'] : []),
     ...(values.ring ? ['--ring'] : []),

@@ -40,7 +40,7 @@ export function defineSimSeedTests(first: number, last: number): void {
   for (const seed of seedRange(first, last)) test(`seed ${seed}`, () => void simulateAndChecksum(seed, EVENTS));
 }
 
-/** The same for runs without datanodes, which have snapshots, and for runs with block groups, worker threads, the ring, policies, a remote store or a rolling upgrade. */
+/** The same for runs without datanodes, which have snapshots, and for runs with block groups, worker threads, the ring, policies, a remote store, a sole namenode or a rolling upgrade. */
 export function defineSimVariantSeedTests(first: number, last: number): void {
   for (const seed of seedRange(first, last)) {
     test(`seed ${seed} with snapshots`, () => {
@@ -69,6 +69,11 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
     test(`seed ${seed} with a remote store`, () => {
       const { violation } = runClusterSimulation({ seed, events: EVENTS, remote: true });
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --remote`);
+    });
+
+    test(`seed ${seed} with a sole namenode`, () => {
+      const { violation } = runClusterSimulation({ seed, events: EVENTS, voters: 3, journalNodes: 2 });
+      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --sole-namenode`);
     });
 
     test(`seed ${seed} with an upgrade`, () => {

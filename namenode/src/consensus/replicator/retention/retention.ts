@@ -13,6 +13,7 @@ export interface JournalOwner {
   readonly leading: boolean;
   readonly membership: Membership | undefined;
   readonly appliedIndex: LogIndex;
+  readonly initialGap: { readonly lastIndex: LogIndex } | undefined;
   membershipAt(index: LogIndex): Membership | undefined;
   /** The journal cannot be compacted, so the node must stop. */
   failed(error: Error): void;
@@ -45,9 +46,13 @@ export class JournalRetention {
     this.compactor.stop();
   }
 
-  /** The entry before the oldest one in the journal; undefined while this member has no group. */
+  /**
+   * The entry before the oldest one in the journal, to which a lagging member resets its own. Undefined while this member
+   * has no group, and until the entries of a gap are durable in its state: the reset could destroy their last copy.
+   */
   get journalStart(): RaftSnapshotMeta | undefined {
     const index = (this.journal.firstIndex - 1) as LogIndex;
+    if (this.durableIndex < (this.owner.initialGap?.lastIndex ?? 0)) return undefined;
     const membership = this.owner.membershipAt(index);
     return membership && { index, term: this.journal.term(index), membership };
   }

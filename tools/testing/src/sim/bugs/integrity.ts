@@ -36,3 +36,13 @@ export function dropUnsyncedDamageBug({ running }: SimMember): void {
     get: () => replicator.appliedIndex,
   });
 }
+
+/** Sends only entries of the log, which begins after the damage. */
+export function hideEntriesBeforeDamageBug({ running }: SimMember): void {
+  const { journal } = replicatorInternalsOf((running as VolatileMemberState).replicator);
+  const readCommitted = journal.readCommitted.bind(journal);
+  journal.readCommitted = (range) => ({
+    ...readCommitted(range),
+    ...(range.firstIndex < journal.firstIndex && { entries: [] }),
+  });
+}

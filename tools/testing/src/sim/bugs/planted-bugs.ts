@@ -45,6 +45,7 @@ import {
 } from './federations.js';
 import {
   dropUnsyncedDamageBug,
+  hideEntriesBeforeDamageBug,
   ignoreLostWriteBug,
   serveDamagedStateBug,
   skipDigestComparisonBug,
@@ -133,6 +134,11 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'integrity: unreadable entries are dropped before the store is synced',
     needs: [heavy('unreadable sector')],
     bugHooks: { inside: dropUnsyncedDamageBug },
+  },
+  {
+    name: 'integrity: entries before damage are not sent to fill a gap',
+    needs: [heavy('damage all journals')],
+    bugHooks: { inside: hideEntriesBeforeDamageBug },
   },
   {
     name: 'a member forgets its vote in a restart',

@@ -11,6 +11,7 @@ import { drawKind } from '../world/swarm.js';
 import type { SimDatanode, SimMember } from '../world/types.js';
 import type { FaultKind } from './kinds.js';
 import {
+  corruptAllJournals,
   corruptEarlierJournalFrame,
   corruptLastJournalFrame,
   flipBitInStoreRows,
@@ -89,6 +90,7 @@ export class Nemesis {
       'damage the last write': () => this.harm(corruptLastJournalFrame),
       'truncate the journal': () => this.harm(truncateJournal),
       'roll back the journal': () => this.harm(rollBackJournal),
+      'damage all journals': () => this.harm(({ world }) => corruptAllJournals(world, random)),
       'flip a stored bit': () => this.harm(flipBitInStoreRows),
       'revive a row': () => this.harm(resurrectDeletedRow),
       diverge: () => this.harm(injectStateDivergence),

@@ -82,10 +82,11 @@ export class SimOperator {
     this.world.crash(member, 200 + this.world.random.below(3000));
   }
 
-  /** Takes the member’s vote away if the cluster is complete. Its leader gives the vote back later. */
+  /** Takes the member’s vote away if the cluster is complete, and has another namenode. Its leader gives the vote back later. */
   demote(member: SimMember): void {
     const leader = this.world.leader();
-    if (leader === undefined || !this.isWhole) return;
+    const hasOtherNamenode = this.world.members.some((other) => other !== member && !other.isJournalNode);
+    if (leader === undefined || !this.isWhole || !hasOtherNamenode) return;
     const { process, replicator } = leader.running!;
     const { voters, context } = replicator.membership!;
     const others = voters.filter((id) => id !== member.id);

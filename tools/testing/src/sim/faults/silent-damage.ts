@@ -8,12 +8,14 @@ import { appendRowChecksum, DIGEST_RANGE_END_KEY, STORE_DIGEST_KEY } from '@rfs/
 import { SIM_JOURNAL_DIRECTORY, SIM_NAME_DIRECTORY } from '../members/bootstrap.js';
 import { UNUSED_ROW_KEY } from '../members/hashed-store.js';
 import { raftMemberInternalsOf, replicatorInternalsOf } from '../members/internals.js';
-import type { SimMember, VolatileMemberState } from '../world/types.js';
+import type { SimMember, SimWorld, VolatileMemberState } from '../world/types.js';
 
 const FRAME_MAGIC = 'RFSB';
 const FRAME_HEADER_BYTES = 64;
 /** The last frames of a journal may belong to a write that the crash has interrupted. */
 const UNPROVEN_FRAMES = 2;
+/** A store probably lacks the entries of this many last writes. */
+const RECENT_WRITES = 12;
 
 /** The paths of the journal's segments, oldest first. */
 function journalSegmentPaths(disk: Disk): string[] {
@@ -21,11 +23,15 @@ function journalSegmentPaths(disk: Disk): string[] {
   return names.sort().map((name) => `${SIM_JOURNAL_DIRECTORY}/${name}`);
 }
 
-function frameOffsets(disk: Disk, path: string): number[] {
+function readFile(disk: Disk, path: string): Buffer {
   const file = disk.open(path);
   const bytes = Buffer.alloc(file.size());
   file.readSync(bytes, 0);
-  return [...bytes.toString('latin1').matchAll(new RegExp(FRAME_MAGIC, 'g'))].map(({ index }) => index);
+  return bytes;
+}
+
+function frameOffsets(disk: Disk, path: string): number[] {
+  return [...readFile(disk, path).toString('latin1').matchAll(new RegExp(FRAME_MAGIC, 'g'))].map(({ index }) => index);
 }
 
 function firstIndexOfNewestSegment(disk: Disk): number {
@@ -60,6 +66,53 @@ export function corruptEarlierJournalFrame(member: SimMember, random: Random): v
     disk.damage(path, offset + random.below(FRAME_HEADER_BYTES + 24), 1 << random.below(8));
   }
   member.world.crash(member, 100 + random.below(3000));
+}
+
+/**
+ * Cuts the power of all members, and damages a committed write in each journal. The writes have different entries, so an
+ * intact copy of each entry remains.
+ */
+export function corruptAllJournals(world: SimWorld, random: Random): void {
+  const damaged: JournalWrite[] = [];
+  for (const member of world.members) {
+    const { commit } = replicatorInternalsOf(member.running!.replicator).journal.hardState;
+    member.crash();
+    const writes = ordinaryWrites(member.disk)
+      .filter(({ first, last }) => last < commit && damaged.every((other) => other.last < first || other.first > last))
+      .slice(-RECENT_WRITES);
+    if (writes.length > 0) {
+      const write = writes[random.below(writes.length)]!;
+      damaged.push(write);
+      member.damagedPath = write.path;
+      member.disk.damage(write.path, write.offset + FRAME_HEADER_BYTES + random.below(24), 1 << random.below(8));
+    }
+    world.crash(member, 100 + random.below(3000));
+  }
+}
+
+/** The last frame of a write, and the entries that the write has added. */
+interface JournalWrite {
+  readonly path: string;
+  readonly offset: number;
+  readonly first: number;
+  readonly last: number;
+}
+
+/** The writes that add entries and change neither the term nor the membership, except for the last ones. */
+function ordinaryWrites(disk: Disk): JournalWrite[] {
+  const summaries = journalSegmentPaths(disk).flatMap((path) => {
+    const bytes = readFile(disk, path);
+    return frameOffsets(disk, path)
+      .filter((offset) => offset + FRAME_HEADER_BYTES <= bytes.length)
+      .map((offset) => {
+        const [term, last, lastTerm] = [32, 40, 48].map((at) => Number(bytes.readBigUInt64BE(offset + at)));
+        return { path, offset, last: last!, context: `${term} ${lastTerm} ${bytes.readUInt32BE(offset + 56)}` };
+      });
+  });
+  return summaries.slice(1, -UNPROVEN_FRAMES).flatMap(({ context, ...write }, at) => {
+    const before = summaries[at]!;
+    return before.context === context && before.last < write.last ? [{ ...write, first: before.last + 1 }] : [];
+  });
 }
 
 /** Flips a bit in the last frame. The leader, which may have the only other copy, often stops too. */

@@ -28,10 +28,7 @@ export function createLogApplier(
     get unusable() {
       return store.damage;
     },
-    opened: (_committed, journal) => {
-      if (journal.damage !== undefined) world.hasSpoiledStore = true;
-      reportStoreBehindJournal(store, machine.appliedIndex, journal);
-    },
+    opened: (_committed, journal) => reportStoreBehindJournal(store, machine.appliedIndex, journal),
     congested: false,
     applyBatch: (entries, results) => {
       if (random.below(REOPENED_ONE_IN) === 0 && !store.engine.isSpoiled) reloadStateMachine(store, machine);

@@ -289,6 +289,7 @@ export class SimMemberMachine implements SimMember {
         fatal,
       });
     const { store, machine, namenode } = state;
+    const transport = new SimSnapshotTransport(world, this, process);
     const { replicator, integrity, membershipManager, source, onReport }: AssembledMember = assembleMember({
       clock: process,
       random,
@@ -305,7 +306,8 @@ export class SimMemberMachine implements SimMember {
         send: (messages) => this.send(messages),
         broadcast: (report) => this.broadcast(report),
       },
-      snapshots: new SimSnapshotTransport(world, this, process),
+      snapshots: transport,
+      fetchEntries: (from, range, done) => transport.readEntries(from, range, done),
       probeActive: ({ id }, done) =>
         world.query<boolean>(
           this,
@@ -410,8 +412,9 @@ export class SimMemberMachine implements SimMember {
       },
       attach: (replicator) => replicator,
       compact: (replicator) => {
-        const { firstIndex, isFetching, loop } = replicator;
-        const isKept = isFetching || loop.damage !== undefined || firstIndex <= this.imageIndex + 1;
+        const { firstIndex, isFetching, loop, initialGap } = replicator;
+        const storedIndex = Math.max(this.imageIndex, initialGap?.lastIndex ?? 0);
+        const isKept = isFetching || loop.damage !== undefined || firstIndex <= storedIndex + 1;
         assertInvariant(
           isKept,
           'retention',
@@ -441,8 +444,9 @@ export class SimMemberMachine implements SimMember {
       work();
       const core = this.running === undefined ? undefined : replicatorInternalsOf(this.running.replicator).core;
       if (core === undefined || this.running?.process !== process) return;
-      const { integrity } = this.running;
-      assertInvariant(integrity.isTrusted || world.hasSpoiledStore, 'false alarm', () => `${integrity.own.problem}`);
+      const { integrity, replicator } = this.running;
+      const isJustified = world.hasSpoiledStore || (replicator.gap !== undefined && this.damagedPath !== undefined);
+      assertInvariant(integrity.isTrusted || isJustified, 'false alarm', () => `${integrity.own.problem}`);
       world.raftChecker.inspect(core);
       if (core.role === 'leader') world.leases.inspect(this, core.term);
     } catch (error) {

@@ -77,9 +77,9 @@ export function remoteStoreStateBackend(remote: SimRemoteStore, deps: RemoteStat
       return new RowPrefetchingLog(replicator, machine, store);
     },
     compact: (replicator) => {
-      const { firstIndex } = replicator;
+      const { firstIndex, initialGap } = replicator;
       assertInvariant(
-        firstIndex <= remote.index + 1,
+        firstIndex <= Math.max(remote.index, initialGap?.lastIndex ?? 0) + 1,
         'retention',
         () => `${member.id} keeps entries from ${firstIndex}, the store has ${remote.index}`,
       );

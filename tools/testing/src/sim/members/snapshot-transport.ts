@@ -1,6 +1,7 @@
 import { crc32c } from '@rfs/base/checksum';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
+import type { CommittedEntries, CommittedRange } from '@rfs/namenode/consensus/journal';
 import type { PeerId, RaftSnapshotMeta } from '@rfs/namenode/consensus/raft';
 import type {
   RaftSnapshotChunk,
@@ -14,12 +15,13 @@ import type { SimMember, SimWorld, VolatileMemberState } from '../world/types.js
 const TIMEOUT_MS = 1000;
 /** Small, so that a state is sent in several pieces. */
 const PIECE_BYTES = 1000;
+const BATCH_ENTRIES = 20;
 /** One in this many pieces is damaged in the network. */
 const DAMAGED_ONE_IN = 50;
 
 type Done<T> = (result: T | Failure) => void;
 
-/** Fetches the states of other members over simulated links. */
+/** Fetches the states and entries of other members over simulated links. */
 export class SimSnapshotTransport implements RaftSnapshotTransport {
   private readonly world: SimWorld;
   private readonly member: SimMember;
@@ -50,6 +52,17 @@ export class SimSnapshotTransport implements RaftSnapshotTransport {
     this.call(from, done, ({ replicator }, back) =>
       back(replicator.retention.journalStart ?? failure('RetriableException', 'This node has no group yet')),
     );
+  }
+
+  /** See `CommittedEntryFetcher`. Each response has only a few entries, so that a gap takes several. */
+  readEntries(from: PeerId, range: CommittedRange, done: Done<CommittedEntries>): void {
+    this.call(from, done, ({ replicator }, back) => {
+      if (replicator.self !== from) back(failure('AccessControlException', `Member ${from} is not here`));
+      else {
+        const { previousTerm, entries } = replicator.readCommitted(range);
+        back({ previousTerm, entries: entries.slice(0, BATCH_ENTRIES) });
+      }
+    });
   }
 
   close(): void {}

@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { until } from '../cluster/index.js';
+import { TestPostgresServer } from '../formats/postgres.js';
+import {
+  type CorruptibleMember,
+  corruptTextInFile,
+  rootEntryKeySuffix,
+  startCorruptibleMembers,
+} from './members.fixture.js';
+
+const PATHS = ['/first', '/second', '/third', '/fourth', '/fifth', '/sixth'];
+
+/** Starts a group, makes changes that no store has flushed, and kills all members. */
+async function crashedGroup(t: TestContext, namenodes: '3' | '1+2', ...words: string[]) {
+  const size = namenodes === '3' ? '3' : '2+1';
+  const group = await startCorruptibleMembers(
+    t,
+    '--namenodes',
+    size,
+    '-Drfs.namenode.store.flush-interval=1h',
+    ...words,
+  );
+  const members = group.members as [CorruptibleMember, CorruptibleMember, CorruptibleMember];
+  // The clients' configuration may name a journal node.
+  const fs = (line: string) => group.rfs(`fs -fs hdfs://${members[0].described.rpc} ${line}`);
+  await group.untilHealthy();
+  if (namenodes === '1+2') {
+    await group.rfs(`haadmin -remove ${members[1].name}`);
+    await members[1].becomeJournalNode();
+    await until('it has joined', async () => (await group.rfs('haadmin -status')).includes(members[1].name));
+    await group.untilHealthy();
+  }
+  for (const path of PATHS) {
+    await fs(`-mkdir ${path}`);
+    await until(`all journals have ${path}`, () => members.every((member) => member.hasInJournal(path)));
+  }
+  await Promise.all(members.map((member) => member.stop('SIGKILL')));
+  const untilRepaired = async (): Promise<void> => {
+    await group.untilHealthy();
+    await fs(`-ls ${PATHS.join(' ')}`);
+  };
+  return { ...group, members, fs, untilRepaired };
+}
+
+test('the only namenode waits for a journal node that has its damaged entry, and gets a new checkpoint', async (t) => {
+  const { members, fs, untilRepaired } = await crashedGroup(t, '1+2');
+  const [namenode, damaged, intact] = members;
+  for (const { segments } of [namenode, damaged]) corruptTextInFile(segments.at(-1)!, '/second');
+  damaged.start();
+  const waiting = namenode.start();
+  await until('it waits', () => waiting.log.includes(`It waits for ${intact.name},`));
+  await namenode.stop('SIGKILL');
+  intact.start();
+  namenode.start();
+  await untilRepaired();
+  assert.ok(namenode.checkpointFile);
+
+  await fs('-mkdir /newest');
+  await namenode.stop();
+  corruptTextInFile(namenode.storeFile, rootEntryKeySuffix('second'));
+  namenode.start();
+  await untilRepaired();
+  await fs('-ls /newest');
+});
+
+test('the only namenode rebuilds a damaged store across a gap in its journal', async (t) => {
+  const { members, untilRepaired } = await crashedGroup(t, '1+2');
+  const [namenode] = members;
+  for (const member of members) member.start();
+  await untilRepaired();
+  await namenode.stop();
+  corruptTextInFile(namenode.storeFile, rootEntryKeySuffix('fifth'));
+  corruptTextInFile(namenode.segments.at(-1)!, '/second');
+  const rebuilt = namenode.start();
+  await untilRepaired();
+  assert.match(rebuilt.log, /rebuilt from the journal/);
+});
+
+test('three namenodes whose journals are damaged in different entries lose nothing', async (t) => {
+  const { members, untilRepaired } = await crashedGroup(t, '3');
+  for (const [at, { segments }] of members.entries()) corruptTextInFile(segments.at(-1)!, PATHS[at]!);
+  for (const member of members) member.start();
+  await untilRepaired();
+  for (const { caller, nameDirectory } of members) {
+    for (const path of PATHS) assert.equal(await caller.exists(path), true);
+    assert.ok(!existsSync(join(nameDirectory, 'damaged')));
+  }
+});
+
+test('three namenodes with a remote store fill the gaps in their journals', async (t) => {
+  const postgres = new TestPostgresServer();
+  const { members, untilRepaired } = await crashedGroup(t, '3', `-Drfs.store=${postgres.url}`).finally(() =>
+    t.after(() => postgres.stop()),
+  );
+  for (const [at, { segments }] of members.entries()) corruptTextInFile(segments.at(-1)!, PATHS[at]!);
+  const processes = members.map((member) => member.start());
+  await untilRepaired();
+  assert.ok(processes.some(({ log }) => log.includes('fetching entries that damage')));
+});
