@@ -1,5 +1,7 @@
 export type { CommittedEntries, CommittedRange } from './committed-entries.js';
+export { continueJournalAfter, findJournalRemains, type JournalRemains } from './continuation.js';
 export { JournalCorruption, orJournalCorruption } from './corruption.js';
+export { MAX_MEMBERSHIP_BYTES } from './format.js';
 export { journalHasEntry } from './has-entry.js';
 export type { LogResetPosition } from './headers.js';
 export { inspectJournal, type JournalCopySummary } from './inspect.js';

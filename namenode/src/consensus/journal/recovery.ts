@@ -108,14 +108,19 @@ export function lastValidLogIndexInSegment(segments: readonly JournalSegment[], 
   return bound as LogIndex;
 }
 
-/** Opens the segments from the newest one back to a reset of the log, or to a break in their chain. */
-function openSegments(disk: Disk, directory: string): Omit<RecoveredJournal, 'newest'> {
+/** The files whose names are those of segments, oldest first. */
+export function listSegmentFiles(disk: Disk, directory: string): { sequence: number; path: string }[] {
   const named: { sequence: number; path: string }[] = [];
   for (const name of disk.list(directory)) {
     const sequence = parseSegmentSequence(name);
     if (sequence !== undefined) named.push({ sequence, path: `${directory}/${name}` });
   }
-  named.sort((a, b) => a.sequence - b.sequence);
+  return named.sort((a, b) => a.sequence - b.sequence);
+}
+
+/** Opens the segments from the newest one back to a reset of the log, or to a break in their chain. */
+function openSegments(disk: Disk, directory: string): Omit<RecoveredJournal, 'newest'> {
+  const named = listSegmentFiles(disk, directory);
   const segments: JournalSegment[] = [];
   for (const [i, { sequence, path }] of [...named.entries()].reverse()) {
     const [next] = segments;

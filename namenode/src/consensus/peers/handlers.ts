@@ -27,6 +27,7 @@ import {
 } from '../replicator/index.js';
 import { decodeRaftMessage } from './codec.js';
 import type { ConflictingGroupMonitor } from './conflicting-group-monitor.js';
+import { offerJournalContinuation } from './journal-continuation.js';
 import type { PeerLinks } from './links.js';
 import type { MembershipManager } from './membership-manager.js';
 import { peerProtocol, raftGroupProtocol } from './protocol.js';
@@ -106,6 +107,12 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberProtoco
       }
       const { previousTerm, entries } = replicator.readCommitted({ firstIndex, lastIndex, lastTerm } as CommittedRange);
       call.reply({ previousTerm, entries: [...entries] });
+    },
+    continueJournal: (call, { name }) => {
+      const offer = offerJournalContinuation(replicator, name);
+      if (offer === undefined)
+        call.fail(failure('IOException', 'This node does not lead a group with that sole namenode'));
+      else call.reply(offer);
     },
   });
   table.add(raftGroupProtocol, {

@@ -3,7 +3,12 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { Term } from '@rfs/base/ids';
 import { failure } from '@rfs/protocol/exceptions';
 import { callAsync, RpcClient } from '@rfs/protocol/rpc';
-import type { DescribeGroupResponseProto, GroupClaimProto, ReadEntriesResponseProto } from '../../generated/raft.js';
+import type {
+  DescribeGroupResponseProto,
+  GroupClaimProto,
+  JournalContinuationProto,
+  ReadEntriesResponseProto,
+} from '../../generated/raft.js';
 import type { CommittedEntries } from '../journal/index.js';
 import type { LogEntry, PeerId } from '../raft/index.js';
 import { type CommittedEntryFetcher, peerAddress } from '../replicator/index.js';
@@ -45,6 +50,15 @@ export function exchangeRaftGroupClaims(
   claim: GroupClaimProto,
 ): Promise<GroupClaimProto | Failure> {
   return callMember(caller, address, (client) => callAsync(client, peerProtocol, 'exchangeClaims', claim));
+}
+
+/** Asks the node at a member address where the member `name` may continue its damaged journal. */
+export function requestJournalContinuation(
+  caller: MemberRpcContext,
+  address: string,
+  name: string,
+): Promise<JournalContinuationProto | Failure> {
+  return callMember(caller, address, (client) => callAsync(client, peerProtocol, 'continueJournal', { name }));
 }
 
 /** A fetcher that sends `readEntries` requests. */

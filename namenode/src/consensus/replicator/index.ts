@@ -10,7 +10,7 @@ export {
 } from './members/group.js';
 export { RaftGroupView } from './members/group-view.js';
 export { type ClusterIdentity, createClusterIdentity } from './members/identity.js';
-export { decodeRaftMember, encodeRaftMember, encodeRoster, type MemberRoster } from './members/roster.js';
+export { decodeRaftMember, decodeRoster, encodeRaftMember, encodeRoster, type MemberRoster } from './members/roster.js';
 export { checkLogVersionSupported, type MemberLogVersions, membersLackingLogVersion } from './members/versions.js';
 export type { RaftTransport, ReplicatorLimits, ReplicatorOptions } from './options.js';
 export { RaftReplicator } from './replicator.js';

@@ -164,6 +164,14 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.core?.membershipAt(index);
   }
 
+  /** On a leader that has committed an entry of its own term: the last committed entry. */
+  get lastOwnCommit(): RaftSnapshotMeta | undefined {
+    const { core } = this;
+    if (core?.role !== 'leader') return undefined;
+    const index = core.applicable();
+    return this.leadership.serves(index) ? { index, term: core.term, membership: core.membershipAt(index) } : undefined;
+  }
+
   /** On the leader: a member's replication progress. Undefined on other members, and if `peer` is not a member. */
   progressOf(peer: PeerId): PeerProgress | undefined {
     return this.core?.role === 'leader' ? this.core.progressOf(peer) : undefined;

@@ -1,17 +1,19 @@
+import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { RpcClientIdentity } from '@rfs/protocol/rpc';
 import { EMPTY_INTEGRITY_HISTORY, isStateSafeToCopy } from '../../consensus/integrity/index.js';
-import { JournalCorruption } from '../../consensus/journal/index.js';
-import { describeAllMembers } from '../../consensus/peers/index.js';
-import type { DescribeGroupResponseProto } from '../../generated/raft.js';
+import { continueJournalAfter, findJournalRemains, JournalCorruption } from '../../consensus/journal/index.js';
+import { describeAllMembers, fitsJournalRemains, requestJournalContinuation } from '../../consensus/peers/index.js';
+import type { DescribeGroupResponseProto, JournalContinuationProto } from '../../generated/raft.js';
 import type { NamenodeEnv } from '../env.js';
 import { type NodeConfig, nodeConfigOf } from '../node-config.js';
 import { JOURNAL_DIRECTORY_NAME } from '../storage/directories/files.js';
 import { lockNameDirectories, nameDirectoriesOf } from '../storage/directories/name-directories.js';
 import { IntegrityHistoryFile, writeIntegrityHistory } from '../storage/integrity-history-file.js';
+import { callbackToPromise } from '../storage/journal-trimmer.js';
 import { quarantineDamagedFiles } from '../storage/store-check.js';
 import { openClusterSecret } from './cluster-secret.js';
 
@@ -20,8 +22,8 @@ const ATTEMPTS_PER_LINE = 60;
 
 /**
  * Starts a member, and replaces its journal if a part that it needs is damaged. Such a member cannot know what it has
- * promised, so it sets its files aside and joins again under a new Raft id. Rejects with JournalCorruption if it knows no
- * other members.
+ * promised, so it sets its files aside and joins again under a new Raft id. The only namenode of a group continues its
+ * journal instead. Rejects with JournalCorruption if it knows no other members.
  * @param start must release all that it has opened if it fails
  */
 export async function withJournalRepair<Node>(
@@ -38,18 +40,20 @@ export async function withJournalRepair<Node>(
     return await start(isRejoining ? inGroup : configured, isRejoining);
   } catch (error) {
     if (!(error instanceof JournalCorruption) || contacts.length === 0) throw error;
-    await setAsideWhenLed(config, env, inGroup, error);
-    return start(inGroup, true);
+    return start(inGroup, (await repairWhenLed(config, env, inGroup, error)) === 'set aside' || isRejoining);
   }
 }
 
-/** Changes nothing until a namenode with a trusted state leads a quorum without this member. */
-async function setAsideWhenLed(
+/**
+ * Changes nothing until a namenode with a trusted state leads a quorum without this member, or a journal node does and
+ * there is no other namenode.
+ */
+async function repairWhenLed(
   config: Config,
   env: NamenodeEnv,
   { contacts, node }: NodeConfig,
   damage: JournalCorruption,
-): Promise<void> {
+): Promise<'set aside' | 'continued'> {
   const { clock, log, user, random, disk } = env;
   const lock = new Lifecycle(clock, log, config.get(options.closeTimeoutMs));
   try {
@@ -64,6 +68,12 @@ async function setAsideWhenLed(
         });
       const responses = await describeAllMembers(caller, contacts);
       if (responses.some(({ response }) => !isFailure(response) && leadsWithout(response, node.name))) break;
+      const leader = responses.find(({ response }) => !isFailure(response) && response.leader === response.self);
+      // Of several name directories, a start uses only one whose journal has no damage.
+      if (leader !== undefined && directories.length === 1) {
+        const offer = await requestJournalContinuation(caller, leader.address, node.name);
+        if (!isFailure(offer) && (await continueJournal(env, directories[0] as string, offer))) return 'continued';
+      }
       await pause(clock, RETRY_MS);
     }
     // Without this record, a node whose configuration names no other members would create a new file system.
@@ -76,9 +86,27 @@ async function setAsideWhenLed(
         .sort();
       await quarantineDamagedFiles(env, directory, [...states, JOURNAL_DIRECTORY_NAME]);
     }
+    return 'set aside';
   } finally {
     await lock.close();
   }
+}
+
+/** Returns false, without a change, if the offer does not fit the journal. */
+async function continueJournal(
+  { disk, random, log }: NamenodeEnv,
+  nameDirectory: string,
+  offer: JournalContinuationProto,
+): Promise<boolean> {
+  const directory = join(nameDirectory, JOURNAL_DIRECTORY_NAME);
+  const remains = findJournalRemains(disk, directory);
+  if (remains === undefined || !fitsJournalRemains(offer, remains)) return false;
+  log.warn('continuing the damaged journal after an entry that the journal nodes have committed', {
+    index: offer.index,
+  });
+  const options = { disk, directory, random: random.fork('continuation') };
+  await callbackToPromise((done) => continueJournalAfter(options, remains, offer, done));
+  return true;
 }
 
 function leadsWithout({ leading, self, members }: DescribeGroupResponseProto, name: string): boolean {

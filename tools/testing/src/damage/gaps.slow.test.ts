@@ -6,6 +6,7 @@ import { until } from '../cluster/index.js';
 import { TestPostgresServer } from '../formats/postgres.js';
 import {
   type CorruptibleMember,
+  corruptSegmentHeader,
   corruptTextInFile,
   rootEntryKeySuffix,
   startCorruptibleMembers,
@@ -64,6 +65,19 @@ test('the only namenode waits for a journal node that has its damaged entry, and
   namenode.start();
   await untilRepaired();
   await fs('-ls /newest');
+});
+
+test('the only namenode continues a journal whose damage hides its vote and the membership', async (t) => {
+  const { members, untilRepaired } = await crashedGroup(t, '1+2');
+  const [namenode, ...journalNodes] = members;
+  const damaged = namenode.segments.at(-1)!;
+  corruptSegmentHeader(damaged);
+  const waiting = namenode.start();
+  await until('it waits', () => waiting.log.includes('waiting for a leader'));
+  for (const member of journalNodes) member.start();
+  await untilRepaired();
+  assert.match(waiting.log, /continuing the damaged journal/);
+  assert.ok(!existsSync(damaged));
 });
 
 test('the only namenode rebuilds a damaged store across a gap in its journal', async (t) => {

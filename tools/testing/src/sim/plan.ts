@@ -48,6 +48,7 @@ export function drawSimPlan(options: SimOptions) {
     losesDisks,
     damagesJournals: hasSpareState,
     fillsGaps: voters > 1 && !isFederated,
+    soleNamenode: voters > 1 && voters - journalNodes === 1,
     damagesRows: hasSpareState && !remote && !isFederated,
     remote,
     workers: workers > 0,

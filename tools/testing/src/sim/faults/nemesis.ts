@@ -14,6 +14,7 @@ import {
   corruptAllJournals,
   corruptEarlierJournalFrame,
   corruptLastJournalFrame,
+  corruptNewestSegment,
   flipBitInStoreRows,
   injectStateDivergence,
   makeJournalUnreadable,
@@ -91,6 +92,8 @@ export class Nemesis {
       'truncate the journal': () => this.harm(truncateJournal),
       'roll back the journal': () => this.harm(rollBackJournal),
       'damage all journals': () => this.harm(({ world }) => corruptAllJournals(world, random)),
+      "damage the only namenode's journal": () =>
+        this.harm(() => corruptNewestSegment(world.members.find(({ isJournalNode }) => !isJournalNode)!, random)),
       'flip a stored bit': () => this.harm(flipBitInStoreRows),
       'revive a row': () => this.harm(resurrectDeletedRow),
       diverge: () => this.harm(injectStateDivergence),

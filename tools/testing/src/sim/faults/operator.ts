@@ -162,7 +162,8 @@ export class SimOperator {
     if (member.running === undefined) return;
     const { process, replicator, integrity, store } = member.running;
     const { recovery } = replicator;
-    const isLost = (id: PeerId): boolean => world.members.every((other) => other.id !== id || world.gone.has(other));
+    const isLost = (id: PeerId): boolean =>
+      world.members.every((other) => other.id !== id || other.corrupted || world.gone.has(other));
     if (recovery === undefined) member.hasLostWrites = false;
     else if (!member.hasLostWrites && recovery.missingVoters.length > 0 && recovery.missingVoters.every(isLost))
       process.run(() => integrity.acceptLoss());

@@ -68,14 +68,29 @@ export function corruptEarlierJournalFrame(member: SimMember, random: Random): v
   member.world.crash(member, 100 + random.below(3000));
 }
 
+/** Stops the member, and flips a bit in the header of its newest segment, or in any of the last frames. */
+export function corruptNewestSegment(member: SimMember, random: Random): void {
+  member.crash();
+  const { disk } = member;
+  const path = journalSegmentPaths(disk).at(-1)!;
+  const offsets = [0, ...frameOffsets(disk, path).slice(-RECENT_WRITES, -1)];
+  if (offsets.length > 1) {
+    member.damagedPath = path;
+    disk.damage(path, offsets[random.below(offsets.length)]! + random.below(FRAME_HEADER_BYTES + 24), 1);
+  }
+  member.world.crash(member, 100 + random.below(3000));
+}
+
 /**
- * Cuts the power of all members, and damages a committed write in each journal. The writes have different entries, so an
- * intact copy of each entry remains.
+ * Cuts the power of all members, and damages a write in each journal. All members have committed its entries, and no two
+ * writes share an entry, so an intact copy of each remains.
  */
 export function corruptAllJournals(world: SimWorld, random: Random): void {
   const damaged: JournalWrite[] = [];
+  const commit = Math.min(
+    ...world.members.map(({ running }) => replicatorInternalsOf(running!.replicator).journal.hardState.commit),
+  );
   for (const member of world.members) {
-    const { commit } = replicatorInternalsOf(member.running!.replicator).journal.hardState;
     member.crash();
     const writes = ordinaryWrites(member.disk)
       .filter(({ first, last }) => last < commit && damaged.every((other) => other.last < first || other.first > last))

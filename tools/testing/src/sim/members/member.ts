@@ -7,7 +7,8 @@ import type { Store } from '@rfs/base/store';
 import { StoreCorruption } from '@rfs/base/store';
 import { BlockManager } from '@rfs/namenode/blocks';
 import { EMPTY_INTEGRITY_HISTORY, type IntegrityHistory } from '@rfs/namenode/consensus/integrity';
-import type { MembershipManager } from '@rfs/namenode/consensus/peers';
+import { continueJournalAfter, findJournalRemains } from '@rfs/namenode/consensus/journal';
+import { fitsJournalRemains, type MembershipManager, offerJournalContinuation } from '@rfs/namenode/consensus/peers';
 import type { PeerId, RaftMessage } from '@rfs/namenode/consensus/raft';
 import {
   checkSoleVoterJournalIntact,
@@ -23,7 +24,7 @@ import {
   recoverInstalledSnapshot,
   removeInstalledSnapshotRecord,
 } from '@rfs/namenode/consensus/state-transfer';
-import type { IntegrityReportProto } from '@rfs/namenode/generated/raft';
+import type { IntegrityReportProto, JournalContinuationProto } from '@rfs/namenode/generated/raft';
 import { readLastAppliedPosition, StateMachine } from '@rfs/namenode/namespace';
 import { throwDefect } from '@rfs/namenode/namespace/harness.fixture';
 import { type AssembledMember, assembleMember } from '@rfs/namenode/node';
@@ -136,6 +137,10 @@ export class SimMemberMachine implements SimMember {
     return this.damagedPath !== undefined && (this.disk.stopped || this.disk.exists(this.damagedPath));
   }
 
+  private get isOnlyNamenode(): boolean {
+    return this.world.members.every((member) => member.isJournalNode !== (member === this));
+  }
+
   get isOn(): boolean {
     return this.process !== undefined;
   }
@@ -227,6 +232,33 @@ export class SimMemberMachine implements SimMember {
       );
     }
     process.setTimer(JOIN_MS, () => this.requestJoin(process));
+  }
+
+  /** Asks all others where to continue a journal from which the member cannot start. Repeats this until one offers that. */
+  private continueJournal(process: SimProcess): void {
+    const { world, disk, random } = this;
+    this.corrupted = true;
+    const onOffer = (offer: JournalContinuationProto | undefined): void => {
+      const remains = findJournalRemains(disk, SIM_JOURNAL_DIRECTORY)!;
+      if (!this.corrupted || offer === undefined || !fitsJournalRemains(offer, remains)) return;
+      this.corrupted = false;
+      this.hasLostWrites = true;
+      continueJournalAfter({ disk, directory: SIM_JOURNAL_DIRECTORY, random }, remains, offer, () => {
+        world.scheduler.after(0, () => this.process === process && world.ended(this));
+      });
+    };
+    const ask = (): void => {
+      if (!this.corrupted) return;
+      for (const to of world.members)
+        world.query<JournalContinuationProto | undefined>(
+          this,
+          to,
+          ({ replicator }, back) => back(offerJournalContinuation(replicator, this.member.name)),
+          (offer) => process.receive(to.endpoint, () => onOffer(offer)),
+        );
+      process.setTimer(JOIN_MS, ask);
+    };
+    ask();
   }
 
   /** The member starts from the installed state of another member. Its journal begins after that state. */
@@ -453,6 +485,8 @@ export class SimMemberMachine implements SimMember {
       const { name, message } = error as Error;
       if (error instanceof InvariantViolation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
+      else if (name === 'JournalCorruption' && this.hasDamagedSegment && !this.running && this.isOnlyNamenode)
+        this.continueJournal(process);
       else if (name === 'JournalCorruption' && (this.corrupted || (this.hasDamagedSegment && !this.running)))
         world.operator.lost(this);
       else throw new InvariantViolation('exception', `${this.id}: ${(error as Error).stack ?? message}`);

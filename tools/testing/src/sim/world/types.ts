@@ -150,7 +150,7 @@ export interface SimMember {
   /** The store as power loss would leave it now, and its last applied index. */
   image: HashedMemoryStore;
   running: VolatileMemberState | undefined;
-  /** The journal cannot be trusted any more, so the member must come back with a new identity. */
+  /** The journal cannot be trusted any more, so the member must come back with a new identity, or continue it. */
   corrupted: boolean;
   /** The last segment in which a fault has made a byte wrong or unreadable. */
   damagedPath: string | undefined;
