@@ -256,24 +256,6 @@ test('a journal node that leads transfers leadership by itself', () => {
   managed.membershipManager.close();
 });
 
-test('a leader without a state hands over to a journal node only if its journal is damaged while a namenode is behind', (t) => {
-  const { group, view, membershipManager, leaderId, followerIds } = new ManagedGroup(VOTERS, true);
-  const { replicator } = group.leader!;
-  const [behind, journalNode] = followerIds;
-  const members = view.members.map((each) => (each.id === behind ? each : { ...each, role: 'journal' as const }));
-  Object.defineProperty(view, 'members', { value: members });
-  group.disks.get(behind!)!.step = () => false;
-  replicator.propose(new Uint8Array([97]), { applied: () => undefined, refused: () => undefined });
-  group.run(2000);
-  membershipManager.start();
-  group.run(3000);
-  assert.equal(group.leader!.replicator.self, leaderId);
-  t.mock.getter(replicator, 'journalChecks', () => ({ damage: {} }));
-  group.run(1000);
-  assert.equal(group.leader!.replicator.self, journalNode);
-  membershipManager.close();
-});
-
 test('a leader with a full disk transfers leadership to a member with free space', () => {
   const managed = new ManagedGroup();
   const before = managed.group.leader!;

@@ -26,8 +26,6 @@ const FIRST_CHECK_MS = 10;
 const CHECK_MS = 100;
 /** The maximum check interval while there are no learners and no new entries. */
 const IDLE_CHECK_MS = 400;
-/** A leader with a damaged journal and no usable state lets a namenode catch up for this many checks. Then a journal node tries. */
-const CATCH_UP_CHECKS = 20;
 /** A learner that is missing at most this many entries becomes a voter. */
 const CAUGHT_UP_ENTRIES = 1000;
 /** The time for the target of a transfer to become active. Raft itself aborts a transfer after an election timeout. */
@@ -233,12 +231,13 @@ export class MembershipManager {
     check();
   }
 
-  /** The voter with this role, other than this one, with the highest match index. */
-  private successor(role: RaftMemberInfo['role'] = 'namenode'): RaftMemberInfo | undefined {
+  /** The voting namenode, other than this one, with the highest match index. */
+  private successor(): RaftMemberInfo | undefined {
     let best: RaftMemberInfo | undefined;
     let bestMatch = 0;
     for (const member of this.group.members) {
-      if (member.role !== role || member.id === this.group.self || this.replicator.unfitPeers.has(member.id)) continue;
+      if (member.role === 'journal' || member.id === this.group.self || this.replicator.unfitPeers.has(member.id))
+        continue;
       const progress = this.replicator.progressOf(member.id);
       if (progress === undefined || !progress.reachable || !progress.isCaughtUp || progress.match <= bestMatch)
         continue;
@@ -307,7 +306,7 @@ export class MembershipManager {
 
   /** Starts a leadership transfer to the successor. Each check repeats the request until the successor leads. */
   private transferLeadership(): void {
-    const transferTarget = this.successor() ?? (this.mayHoldUpNamenode() ? this.successor('journal') : undefined);
+    const transferTarget = this.successor();
     if (
       transferTarget === undefined ||
       !this.replicator.transferTo(transferTarget.id) ||
@@ -319,16 +318,6 @@ export class MembershipManager {
     this.log.info('this node should not be the leader; transferring leadership', {
       to: transferTarget.name,
       diskStalledMs: stalledMs,
-    });
-  }
-
-  /** True if a namenode stays behind, and may need a damaged entry that this leader cannot replace by a snapshot. */
-  private mayHoldUpNamenode(): boolean {
-    const { replicator } = this;
-    if (replicator.journalChecks.damage === undefined || this.checkCount < CATCH_UP_CHECKS) return false;
-    return this.group.members.some(({ id, role }) => {
-      const progress = replicator.progressOf(id);
-      return role === 'namenode' && progress?.reachable === true && !progress.isCaughtUp;
     });
   }
 

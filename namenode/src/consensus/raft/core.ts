@@ -108,6 +108,11 @@ export class RaftCore {
     return this.member.membershipIndex;
   }
 
+  /** See `RaftLog.term`. */
+  termAt(index: LogIndex): Term | undefined {
+    return this.member.log.term(index);
+  }
+
   /** The membership in effect at `index`. The log must still contain that index. */
   membershipAt(index: LogIndex): Membership {
     return this.member.membershipAt(index);

@@ -6,7 +6,7 @@ import type { CommittedEntries } from '../journal/index.js';
 import { readSimulatedFile } from '../journal/journal.fixture.js';
 import type { LogEntry, PeerId } from '../raft/index.js';
 import { SimulatedRaftGroup } from './group.fixture.js';
-import type { CommittedEntryFetcher } from './index.js';
+import type { CommittedEntryFetcher, StateTransfer } from './index.js';
 import {
   HARNESS_JOURNAL_DIRECTORY,
   proposeTestCommands,
@@ -16,14 +16,25 @@ import {
 
 const COMMANDS = ['first', 'second', 'third', 'fourth', 'fifth', 'sixth'];
 
-/** A group whose members have restarted with empty states, and with damage in the write of the given command. */
-function restartedGroup(damaged: readonly (string | undefined)[], change = (response: CommittedEntries) => response) {
+/** A group whose members have restarted with empty states, and with damage in the write of the given command. No snapshots can be fetched. */
+function restartedGroup(
+  damaged: readonly (string | undefined)[],
+  change = (response: CommittedEntries) => response,
+  lagging?: PeerId,
+) {
   const group = new SimulatedRaftGroup([1, 2, 3]);
+  if (lagging !== undefined) group.down.add(lagging);
   group.run(3000);
   for (const command of COMMANDS) {
     proposeTestCommands(group.leader!, new ResponseRecorder(), command);
     group.run(200);
   }
+  group.down.clear();
+  const transfer: StateTransfer = {
+    fetch: (_requirement, _from, done) => done(null),
+    install: () => {},
+    close: () => {},
+  };
   const fetchEntries: CommittedEntryFetcher = (from, range, done) =>
     done(
       group.down.has(from)
@@ -37,7 +48,7 @@ function restartedGroup(damaged: readonly (string | undefined)[], change = (resp
     if (command !== undefined) disk.damage(path, readSimulatedFile(disk, path).indexOf(command), 1);
     group.disks.set(id, disk);
     group.appliers.set(id, Object.assign(new RecordingApplier(), { appliedTerm: 0 }));
-    group.open(id, { fetchEntries }).start();
+    group.open(id, { fetchEntries, transfer }).start();
   }
   return { group, first: group.benches.get(1)!.replicator };
 }
@@ -85,4 +96,11 @@ test('entries that follow another entry than the last applied one are not applie
   );
   group.run(3000);
   assert.deepEqual(group.appliers.get(1)!.commands, ['first']);
+});
+
+test('a follower that gets no snapshot for hidden entries appends them from the other members', () => {
+  const { group } = restartedGroup(['second', 'fourth', undefined], undefined, 3);
+  group.run(8000);
+  assert.deepEqual(group.appliers.get(3)!.commands, COMMANDS);
+  assert.equal(group.benches.get(3)!.replicator.firstIndex, 1);
 });

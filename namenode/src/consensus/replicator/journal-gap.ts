@@ -1,9 +1,9 @@
 import type { Clock, Timer } from '@rfs/base/env';
-import { type Failure, isFailure } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import type { CommittedEntries, CommittedRange, Journal } from '../journal/index.js';
-import { type LogEntry, LogEntryKind, type PeerId } from '../raft/index.js';
+import type { Journal } from '../journal/index.js';
+import type { LogEntry, PeerId } from '../raft/index.js';
 import type { ApplyLoop } from './apply-loop.js';
+import { requestEntries } from './entry-requests.js';
 import { readJournalRoster } from './start.js';
 import type { CommittedEntryFetcher } from './types.js';
 
@@ -84,48 +84,34 @@ export class JournalGap {
   }
 
   private scheduleRequests(delayMs: number): void {
-    const { clock, journal, skipTo } = this.deps;
+    const { clock, skipTo } = this.deps;
     this.timer = clock.setTimer(delayMs, () => {
-      if (!this.isOpen || skipTo(this.lastIndex)) return;
-      const members = readJournalRoster(journal)!.members.map(({ id }) => id);
-      this.request([...new Set([this.source, journal.owner, ...members])], []);
+      if (this.isOpen && !skipTo(this.lastIndex)) this.request();
     });
   }
 
-  /** Asks the members one after another, until one sends entries. */
-  private request([member, ...others]: readonly PeerId[], absent: readonly PeerId[]): void {
+  private request(): void {
     const { journal, loop, fetch } = this.deps;
-    if (member === undefined) {
-      this.absentMembers = absent;
-      this.scheduleRequests(RETRY_MS);
-      return;
-    }
-    const range = { firstIndex: this.firstIndex, lastIndex: this.lastIndex, lastTerm: this.lastTerm };
-    const onResponse = (response: CommittedEntries | Failure): void => {
-      if (this.isStopped || !this.isOpen) return;
-      if (isFailure(response)) this.request(others, [...absent, member]);
-      else if (!beginsRange(response, range, this.previousTerm)) this.request(others, absent);
-      else {
-        const { index, term } = response.entries.at(-1)!;
-        this.batch = response.entries;
-        this.previousTerm = term;
-        this.source = member;
-        this.absentMembers = undefined;
-        loop.raise(index);
-      }
+    const { firstIndex, lastIndex, lastTerm, previousTerm } = this;
+    const members = [this.source, journal.owner, ...readJournalRoster(journal)!.members.map(({ id }) => id)];
+    const fetchFromAny: CommittedEntryFetcher = (from, range, done) => {
+      if (this.isStopped) return;
+      if (from === journal.owner) done(journal.readCommitted(range));
+      else fetch(from, range, done);
     };
-    if (member === journal.owner) onResponse(journal.readCommitted(range));
-    else fetch(member, range, onResponse);
+    requestEntries(fetchFromAny, members, { firstIndex, lastIndex, lastTerm, previousTerm }, (result) => {
+      if (this.isStopped || !this.isOpen) return;
+      if (result.entries === undefined) {
+        this.absentMembers = result.absent;
+        this.scheduleRequests(RETRY_MS);
+        return;
+      }
+      const { index, term } = result.entries.at(-1)!;
+      this.batch = result.entries;
+      this.previousTerm = term;
+      this.source = result.source;
+      this.absentMembers = undefined;
+      loop.raise(index);
+    });
   }
-}
-
-/** True if the response has entries, and these fit between an entry of `appliedTerm` and the end of the range. */
-function beginsRange({ previousTerm, entries }: CommittedEntries, range: CommittedRange, appliedTerm: Term): boolean {
-  const fits = ({ index, term, kind }: LogEntry, at: number): boolean =>
-    index === range.firstIndex + at &&
-    term >= (entries[at - 1]?.term ?? appliedTerm) &&
-    (index < range.lastIndex ? term <= range.lastTerm : index === range.lastIndex && term === range.lastTerm) &&
-    kind >= LogEntryKind.normal &&
-    kind <= LogEntryKind.identity;
-  return entries.length > 0 && (previousTerm === 0 || previousTerm === appliedTerm) && entries.every(fits);
 }

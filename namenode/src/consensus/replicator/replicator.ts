@@ -19,6 +19,7 @@ import {
 import { ApplyLoop, type ApplyLoopEntrySource } from './apply-loop.js';
 import { HungDiskMonitor } from './disk-monitor.js';
 import { ElectionClock } from './election-clock.js';
+import { requestEntriesAsAppend } from './entry-requests.js';
 import { JournalGap } from './journal-gap.js';
 import { LeadershipTracker } from './members/leadership.js';
 import { EMPTY_MEMBER_ROSTER, type MemberRoster } from './members/roster.js';
@@ -457,6 +458,13 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     if (mark === null) this.core!.restoreFailed();
     else this.core!.restored(mark);
     this.processReady();
+  }
+
+  /** @inheritdoc RaftSnapshotInstallTarget */
+  requestEntries(mark: RaftSnapshotMeta, done: (messages: readonly RaftMessage[]) => void): void {
+    const { fetchEntries } = this.options;
+    if (fetchEntries === undefined) done([]);
+    else requestEntriesAsAppend(fetchEntries, this.core!, mark, done);
   }
 
   private begin(joined?: Membership): void {

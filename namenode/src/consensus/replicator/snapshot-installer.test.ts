@@ -22,7 +22,13 @@ test('a snapshot is refused if it ends below entries that came during its transf
   };
   const journal = { lastIndex: 5 } as Journal;
   const loop = { appliedIndex: 3, hold: () => {} } as ApplyLoop;
-  const member = { lastIndex: 5 as LogIndex, restored: () => {}, failed: assert.ifError };
+  const member = {
+    lastIndex: 5 as LogIndex,
+    restored: () => {},
+    requestEntries: () => {},
+    receiveAll: () => {},
+    failed: assert.ifError,
+  };
   new RaftSnapshotInstaller(transfer, journal, loop, member).begin(markAt(10), 2);
   member.lastIndex = 8 as LogIndex;
   assert.equal(requirement?.accept(markAt(7)), false);

@@ -2,7 +2,13 @@ import { assert } from '@rfs/base/assert';
 import type { LogIndex } from '@rfs/base/ids';
 import type { Journal } from '../journal/index.js';
 import { journalHasEntry } from '../journal/index.js';
-import { encodeMembership, type PeerId, type RaftCore, type RaftSnapshotMeta } from '../raft/index.js';
+import {
+  encodeMembership,
+  type PeerId,
+  type RaftCore,
+  type RaftMessage,
+  type RaftSnapshotMeta,
+} from '../raft/index.js';
 import type { ApplyLoop } from './apply-loop.js';
 import type { RaftSnapshotRequirement, SharedState, StateTransfer } from './types.js';
 
@@ -12,6 +18,9 @@ export interface RaftSnapshotInstallTarget {
   readonly lastIndex: LogIndex;
   /** The state of `mark` is in place, and the journal was reset to it. Null: the snapshot could not be fetched. */
   restored(mark: RaftSnapshotMeta | null): void;
+  /** See `requestEntriesAsAppend`. */
+  requestEntries(mark: RaftSnapshotMeta, done: (messages: readonly RaftMessage[]) => void): void;
+  receiveAll(messages: readonly RaftMessage[]): void;
   /** The state could not be installed, so the node must stop. */
   failed(error: Error): void;
 }
@@ -45,6 +54,7 @@ export class RaftSnapshotInstaller {
 
   /**
    * Starts fetching a snapshot at or after `mark` from the leader `from`, which has compacted this member's next entry.
+   * If that fails, as with a leader that has no state, the next entries are requested from all members instead.
    */
   begin(mark: RaftSnapshotMeta, from: PeerId): void {
     if (this.transfer === undefined || this.isBusy) {
@@ -66,7 +76,7 @@ export class RaftSnapshotInstaller {
         return true;
       },
     };
-    this.transfer.fetch(requirement, from, (got) => this.fetched(got));
+    this.transfer.fetch(requirement, from, (got) => this.fetched(mark, got));
   }
 
   /**
@@ -129,13 +139,17 @@ export class RaftSnapshotInstaller {
     this.loop.raise(core.applicable());
   }
 
-  private fetched(got: RaftSnapshotMeta | null | Error): void {
+  private fetched(requested: RaftSnapshotMeta, got: RaftSnapshotMeta | null | Error): void {
     if (this.stopped) return;
     if (got instanceof Error) this.target.failed(got);
     else if (got === null) {
-      this.isBusy = false;
       this.loop.release();
-      this.target.restored(null);
+      this.target.requestEntries(requested, (messages) => {
+        if (this.stopped) return;
+        this.isBusy = false;
+        this.target.restored(null);
+        if (messages.length > 0) this.target.receiveAll(messages);
+      });
     } else {
       assert(got.index > this.loop.appliedIndex, 'a snapshot would undo applied entries');
       this.mark = got;

@@ -13,7 +13,6 @@ export interface JournalOwner {
   readonly leading: boolean;
   readonly membership: Membership | undefined;
   readonly appliedIndex: LogIndex;
-  readonly initialGap: { readonly lastIndex: LogIndex } | undefined;
   membershipAt(index: LogIndex): Membership | undefined;
   /** The journal cannot be compacted, so the node must stop. */
   failed(error: Error): void;
@@ -48,11 +47,11 @@ export class JournalRetention {
 
   /**
    * The entry before the oldest one in the journal, to which a lagging member resets its own. Undefined while this member
-   * has no group, and until the entries of a gap are durable in its state: the reset could destroy their last copy.
+   * has no group, and while damage may hide entries that a store lacks: the reset could destroy their last copy.
    */
   get journalStart(): RaftSnapshotMeta | undefined {
     const index = (this.journal.firstIndex - 1) as LogIndex;
-    if (this.durableIndex < (this.owner.initialGap?.lastIndex ?? 0)) return undefined;
+    if (this.journal.damage !== undefined && this.durableIndex < index) return undefined;
     const membership = this.owner.membershipAt(index);
     return membership && { index, term: this.journal.term(index), membership };
   }

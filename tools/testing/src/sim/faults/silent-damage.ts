@@ -82,15 +82,13 @@ export function corruptNewestSegment(member: SimMember, random: Random): void {
 }
 
 /**
- * Cuts the power of all members, and damages a write in each journal. All members have committed its entries, and no two
- * writes share an entry, so an intact copy of each remains.
+ * Cuts the power of all members, and damages a committed write in each journal. No two writes share an entry, so an
+ * intact copy of each remains.
  */
 export function corruptAllJournals(world: SimWorld, random: Random): void {
   const damaged: JournalWrite[] = [];
-  const commit = Math.min(
-    ...world.members.map(({ running }) => replicatorInternalsOf(running!.replicator).journal.hardState.commit),
-  );
   for (const member of world.members) {
+    const { commit } = replicatorInternalsOf(member.running!.replicator).journal.hardState;
     member.crash();
     const writes = ordinaryWrites(member.disk)
       .filter(({ first, last }) => last < commit && damaged.every((other) => other.last < first || other.first > last))
