@@ -9,9 +9,10 @@ export class JournalCorruption extends Error {
 
   constructor(path: string, offset: number, what: string) {
     super(
-      `journal ${path} is damaged at byte ${offset}: ${what}. If other members are running and this one does not join them ` +
-        'again by itself, empty its name directory, except for its cluster-secret. Otherwise use "rfs restore FILE", or ' +
-        'move the journal away and continue from the store with "rfs restore --in-place"',
+      `journal ${path} is damaged at byte ${offset}: ${what}. Start all other members. If this one does not join them again ` +
+        'by itself, and another namenode is healthy, empty its name directory, except for its cluster-secret. Otherwise see ' +
+        '"The journal of a sole namenode is damaged" in docs/guides/emergencies/damaged-member.md, which may lead to ' +
+        '"rfs restore --in-place"',
     );
     this.path = path;
     this.offset = offset;

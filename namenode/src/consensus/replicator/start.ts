@@ -95,7 +95,7 @@ export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptio
   if (journal.memberships.length === 0 && joins === true && applied === 0) return;
   if (journal.memberships.length === 0)
     throw new StartRefused(
-      `the journal in ${directory} does not name its members. If other members are running, empty the name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
+      `the journal in ${directory} does not name its members. If another namenode is healthy, empty the name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
     );
   const known = journalHasAppliedEntry(journal, options.applier) ? applied : 0;
   journal.verify((known + 1) as LogIndex);
@@ -125,7 +125,7 @@ export function journalHasAppliedEntry(
 function entriesLost(applied: number, directory: string, found: string): StartRefused {
   return new StartRefused(
     `the state holds entry ${applied}, but the journal in ${directory} ${found}: entries that were on disk are lost. ` +
-      'If other members of the group are running, empty the name directory of this node, keep its cluster-secret, and start ' +
+      'If another namenode of the group is healthy, empty the name directory of this node, keep its cluster-secret, and start ' +
       'it again. Otherwise use "rfs restore FILE"',
   );
 }

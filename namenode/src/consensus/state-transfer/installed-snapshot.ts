@@ -58,7 +58,7 @@ export function readInstalledSnapshotRecord(disk: Disk, directory: string): Inst
   } catch (error) {
     if (!(error instanceof MalformedBytes)) throw error;
     throw new StartRefused(
-      `${path} is damaged: ${error.message}. If other members are running, empty this name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
+      `${path} is damaged: ${error.message}. If another namenode is healthy, empty this name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
     );
   }
 }

@@ -80,7 +80,7 @@ function checkBelongsTo(journal: StartupJournalView, machine: StateMachine, dire
   if (index === 0 || ((hasGap || journalHasEntry(journal, { index, term })) && (!ours || ours === groupId))) return;
   throw new StartRefused(
     `the store in ${directory} (cluster ${groupId}, log entry ${index} of term ${term}) does not belong to the journal beside it. ` +
-      'Empty the name directory if other members of the group are running. Otherwise use a backup: rfs restore',
+      'Empty the name directory if another namenode of the group is healthy. Otherwise use a backup: rfs restore',
   );
 }
 

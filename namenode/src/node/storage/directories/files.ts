@@ -47,8 +47,8 @@ export function checkNameDirectoryCurrent(disk: Disk, directory: string): StartR
   if (!disk.exists(marker)) return undefined;
   return new StartRefused(
     `${directory} has missed changes, and no other name directory has a journal. Restore the other directory. If ` +
-      'it is lost, empty all name directories of a member of a group. To start a single namenode without these ' +
-      `changes, remove ${marker}`,
+      'it is lost and another namenode is healthy, empty all name directories of this member. To start a single namenode ' +
+      `without these changes, remove ${marker}`,
   );
 }
 

@@ -155,10 +155,13 @@ function checkNothingIsNewer(all: readonly Found[], source: Source | undefined):
   const lastIndex = source?.journal.log.lastIndex ?? 0;
   for (const { directory, store } of all) {
     if (!isUsable(store) || store.applied.index <= lastIndex) continue;
+    const alternative =
+      source === undefined
+        ? 'see "The journal of a sole namenode is damaged" in docs/guides/emergencies/damaged-member.md'
+        : `empty ${directory} to continue without these entries`;
     throw new StartRefused(
       `the store in ${directory} holds log entry ${store.applied.index}, but the newest journal of the name ` +
-        `directories ends with ${lastIndex}. Restore the directory with the newest journal, or empty ${directory} to ` +
-        'continue without these entries',
+        `directories ends with ${lastIndex}. Restore the directory with the newest journal, or ${alternative}`,
     );
   }
 }
@@ -180,7 +183,7 @@ async function copyStore(
 function noStore({ directory, journal }: Source): StartRefused {
   return new StartRefused(
     `the journal in ${directory} begins with entry ${journal.log.firstIndex}, and no name directory has a store ` +
-      'from which it can be replayed. Restore a backup. Alternatively, if the other members of the group are healthy, ' +
+      'from which it can be replayed. Restore a backup. Alternatively, if another namenode of the group is healthy, ' +
       'empty all name directories of this node and restart it',
   );
 }
