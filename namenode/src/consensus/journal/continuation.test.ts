@@ -26,7 +26,7 @@ function damagedDisk(): { disk: SimulatedDisk; id: string } {
 
 function beginContinuation(disk: SimulatedDisk): void {
   const start = { owner: 7, index: 5, term: 2, membership: Buffer.from('members') };
-  const remains = findJournalRemains(disk, directory)!;
+  const remains = findJournalRemains(disk, directory);
   continueJournalAfter({ disk, directory, random: seededRandom(2) }, remains, start, assert.ifError);
 }
 

@@ -17,17 +17,18 @@ import { listSegmentFiles, withIntactSegment } from './recovery.js';
 
 /** What is left of a damaged journal. */
 export interface JournalRemains {
+  /** 0 if there are no segments. */
   readonly lastSequence: number;
   /** The newest intact header, if there is one. */
   readonly header: JournalSegmentHeader | undefined;
 }
 
-/** Returns undefined if the directory has no segments. */
-export function findJournalRemains(disk: Disk, directory: string): JournalRemains | undefined {
-  const files = disk.exists(directory) ? listSegmentFiles(disk, directory).reverse() : [];
+/** Examines the directory of a journal, which may have no segments. */
+export function findJournalRemains(disk: Disk, directory: string): JournalRemains {
+  const files = listSegmentFiles(disk, directory).reverse();
   let header: JournalSegmentHeader | undefined;
   for (const { path } of files) header ??= withIntactSegment(disk, path, (segment) => segment.header);
-  return files[0] && { lastSequence: files[0].sequence, header };
+  return { lastSequence: files[0]?.sequence ?? 0, header };
 }
 
 /**

@@ -48,12 +48,16 @@ export function hasOtherNamenodeIn(journal: Pick<Journal, 'memberships' | 'owner
   );
 }
 
-/** True if damage hides entries after `appliedIndex`, and there are other members that may have them. */
+/**
+ * True if the journal lacks entries after `appliedIndex`, and there are other members that may have them. A journal without
+ * its oldest files looks intact, and counts only if no other namenode can send a state.
+ */
 export function isGapFillable(
   journal: Pick<Journal, 'memberships' | 'owner' | 'firstIndex' | 'damage'>,
   appliedIndex: number,
 ): boolean {
-  if (journal.damage === undefined || appliedIndex >= journal.firstIndex - 1) return false;
+  if (appliedIndex >= journal.firstIndex - 1) return false;
+  if (journal.damage === undefined && hasOtherNamenodeIn(journal)) return false;
   return readJournalRoster(journal)?.members.some(({ id }) => id !== journal.owner) === true;
 }
 

@@ -100,7 +100,7 @@ async function continueJournal(
 ): Promise<boolean> {
   const directory = join(nameDirectory, JOURNAL_DIRECTORY_NAME);
   const remains = findJournalRemains(disk, directory);
-  if (remains === undefined || !fitsJournalRemains(offer, remains)) return false;
+  if (!fitsJournalRemains(offer, remains)) return false;
   log.warn('continuing the damaged journal after an entry that the journal nodes have committed', {
     index: offer.index,
   });

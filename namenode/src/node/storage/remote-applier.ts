@@ -108,7 +108,8 @@ export class RemoteStoreApplier implements LogApplier {
     const ours = readJournalRoster(journal)?.clusterId;
     if (ours && clusterId && ours !== clusterId) throw otherCluster(clusterId, ours);
     const isBehind = index < journal.firstIndex - 1;
-    if (isBehind && !isGapFillable(journal, index)) throw journal.damage?.cause ?? tooOld(index, journal.firstIndex);
+    if (isBehind && journal.damage === undefined) throw tooOld(index, journal.firstIndex);
+    if (isBehind && !isGapFillable(journal, index)) throw journal.damage!.cause;
     const isSoleVoter = journal.memberships.length === 0 ? this.deps.isAlone : isSoleVoterIn(journal);
     // Such a journal is rejected by `checkSoleVoterJournalIntact`, and its member then joins the others again.
     const isReplaced = !this.deps.isAlone && journal.loss === 'unknown';

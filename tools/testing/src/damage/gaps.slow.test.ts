@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { until } from '../cluster/index.js';
@@ -78,6 +78,32 @@ test('the only namenode continues a journal whose damage hides its vote and the 
   await untilRepaired();
   assert.match(waiting.log, /continuing the damaged journal/);
   assert.ok(!existsSync(damaged));
+});
+
+test('the only namenode fetches the entries of a deleted oldest segment', async (t) => {
+  const { members, fs, untilRepaired } = await crashedGroup(t, '1+2', '-Drfs.journal.segment.bytes=65536');
+  const [namenode] = members;
+  for (const member of members) member.start();
+  const padding = `/${'x'.repeat(250)}`.repeat(20);
+  for (let i = 0; namenode.segments.length < 3; i++) await fs(`-mkdir -p /${i}${padding}`);
+  await namenode.stop('SIGKILL');
+  rmSync(namenode.segments[0]!);
+  const restarted = namenode.start();
+  await untilRepaired();
+  assert.match(restarted.log, /fetching entries/);
+});
+
+test('the only namenode continues a journal that has lost all its files', async (t) => {
+  const { members, fs, untilRepaired } = await crashedGroup(t, '1+2');
+  const [namenode] = members;
+  for (const member of members) member.start();
+  await untilRepaired();
+  await fs('-mkdir /newest');
+  await namenode.stop('SIGKILL');
+  rmSync(join(namenode.nameDirectory, 'journal'), { recursive: true });
+  namenode.start();
+  await untilRepaired();
+  await fs('-ls /newest');
 });
 
 test('the only namenode rebuilds a damaged store across a gap in its journal', async (t) => {

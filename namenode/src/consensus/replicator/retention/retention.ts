@@ -13,6 +13,8 @@ export interface JournalOwner {
   readonly leading: boolean;
   readonly membership: Membership | undefined;
   readonly appliedIndex: LogIndex;
+  /** Defined while the state lacks entries that precede the journal. */
+  readonly gap: object | undefined;
   membershipAt(index: LogIndex): Membership | undefined;
   /** The journal cannot be compacted, so the node must stop. */
   failed(error: Error): void;
@@ -51,7 +53,8 @@ export class JournalRetention {
    */
   get journalStart(): RaftSnapshotMeta | undefined {
     const index = (this.journal.firstIndex - 1) as LogIndex;
-    if (this.journal.damage !== undefined && this.durableIndex < index) return undefined;
+    const mayHideEntries = this.journal.damage !== undefined || this.owner.gap !== undefined;
+    if (mayHideEntries && this.durableIndex < index) return undefined;
     const membership = this.owner.membershipAt(index);
     return membership && { index, term: this.journal.term(index), membership };
   }

@@ -239,7 +239,7 @@ export class SimMemberMachine implements SimMember {
     const { world, disk, random } = this;
     this.corrupted = true;
     const onOffer = (offer: JournalContinuationProto | undefined): void => {
-      const remains = findJournalRemains(disk, SIM_JOURNAL_DIRECTORY)!;
+      const remains = findJournalRemains(disk, SIM_JOURNAL_DIRECTORY);
       if (!this.corrupted || offer === undefined || !fitsJournalRemains(offer, remains)) return;
       this.corrupted = false;
       this.hasLostWrites = true;
