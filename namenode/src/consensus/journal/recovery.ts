@@ -80,6 +80,22 @@ export function detachBefore(
   return { paths: [...(detached?.paths ?? []), ...older.map(({ path }) => path)], cause };
 }
 
+/** Opens a whole file for `use`. Returns undefined if it is missing or has no intact header, or if `use` meets damage. */
+export function withIntactSegment<T>(disk: Disk, path: string, use: (segment: JournalSegment) => T): T | undefined {
+  if (!disk.exists(path)) return undefined;
+  const file = disk.open(path);
+  try {
+    const end = file.size();
+    const result = orJournalCorruption(() => {
+      const header = readHeader({ path, file }, end);
+      return header && use({ path, file, header, end, reserved: end });
+    });
+    return result instanceof JournalCorruption ? undefined : result;
+  } finally {
+    file.close();
+  }
+}
+
 function hasOtherVoters({ header }: JournalSegment, { memberships }: JournalSegmentContent): boolean {
   const data = memberships.at(-1)?.data ?? header.membership;
   return data.length > 0 && decodeMembership(data).voters.some((voter) => voter !== header.owner);
@@ -92,14 +108,19 @@ export function lastValidLogIndexInSegment(segments: readonly JournalSegment[], 
   return bound as LogIndex;
 }
 
-/** Opens the segments from the newest one back to a reset of the log, or to a break in their chain. */
-function openSegments(disk: Disk, directory: string): Omit<RecoveredJournal, 'newest'> {
+/** The files whose names are those of segments, oldest first. */
+export function listSegmentFiles(disk: Disk, directory: string): { sequence: number; path: string }[] {
   const named: { sequence: number; path: string }[] = [];
   for (const name of disk.list(directory)) {
     const sequence = parseSegmentSequence(name);
     if (sequence !== undefined) named.push({ sequence, path: `${directory}/${name}` });
   }
-  named.sort((a, b) => a.sequence - b.sequence);
+  return named.sort((a, b) => a.sequence - b.sequence);
+}
+
+/** Opens the segments from the newest one back to a reset of the log, or to a break in their chain. */
+function openSegments(disk: Disk, directory: string): Omit<RecoveredJournal, 'newest'> {
+  const named = listSegmentFiles(disk, directory);
   const segments: JournalSegment[] = [];
   for (const [i, { sequence, path }] of [...named.entries()].reverse()) {
     const [next] = segments;

@@ -48,21 +48,35 @@ export function hasOtherNamenodeIn(journal: Pick<Journal, 'memberships' | 'owner
   );
 }
 
-/** Reports a store from which the journal does not continue as damaged, if another namenode can replace it. */
+/**
+ * True if the journal lacks entries after `appliedIndex`, and there are other members that may have them. A journal without
+ * its oldest files looks intact, and counts only if no other namenode can send a state.
+ */
+export function isGapFillable(
+  journal: Pick<Journal, 'memberships' | 'owner' | 'firstIndex' | 'damage'>,
+  appliedIndex: number,
+): boolean {
+  if (appliedIndex >= journal.firstIndex - 1) return false;
+  if (journal.damage === undefined && hasOtherNamenodeIn(journal)) return false;
+  return readJournalRoster(journal)?.members.some(({ id }) => id !== journal.owner) === true;
+}
+
+/** Reports a store from which an intact journal does not continue as damaged, if another namenode can replace it. */
 export function reportStoreBehindJournal(
   store: { report(damage: StoreCorruption): void },
   appliedIndex: number,
   journal: StartupJournalView,
 ): void {
-  if (appliedIndex < journal.firstIndex - 1 && hasOtherNamenodeIn(journal))
+  if (appliedIndex < journal.firstIndex - 1 && journal.damage === undefined && hasOtherNamenodeIn(journal))
     store.report(new StoreCorruption('it is older than the journal'));
 }
 
 /**
  * Checks that the journal continues from the state machine's applied index, and that an empty journal is allowed.
  * Throws StartRefused or JournalCorruption.
+ * @param fillsGap true if the entries between the state and the journal will be fetched
  */
-export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptions): void {
+export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptions, fillsGap: boolean): void {
   const { directory, alone, joins } = options;
   const applied = options.applier.appliedIndex;
   if (isJournalBlank(journal)) {
@@ -80,12 +94,12 @@ export function checkJournalAtStartup(journal: Journal, options: ReplicatorOptio
       throw entriesLost(applied, directory, `ends with ${journal.lastIndex}`);
     journal.setLoss('unknown');
   }
-  if (applied < journal.firstIndex - 1 && options.applier.unusable === undefined)
+  if (applied < journal.firstIndex - 1 && options.applier.unusable === undefined && !fillsGap)
     throw journal.damage?.cause ?? entriesLost(applied, directory, `starts with ${journal.firstIndex}`);
   if (journal.memberships.length === 0 && joins === true && applied === 0) return;
   if (journal.memberships.length === 0)
     throw new StartRefused(
-      `the journal in ${directory} does not name its members. If other members are running, empty the name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
+      `the journal in ${directory} does not name its members. If another namenode is healthy, empty the name directory, except for its cluster-secret. Otherwise use "rfs restore FILE"`,
     );
   const known = journalHasAppliedEntry(journal, options.applier) ? applied : 0;
   journal.verify((known + 1) as LogIndex);
@@ -115,7 +129,7 @@ export function journalHasAppliedEntry(
 function entriesLost(applied: number, directory: string, found: string): StartRefused {
   return new StartRefused(
     `the state holds entry ${applied}, but the journal in ${directory} ${found}: entries that were on disk are lost. ` +
-      'If other members of the group are running, empty the name directory of this node, keep its cluster-secret, and start ' +
+      'If another namenode of the group is healthy, empty the name directory of this node, keep its cluster-secret, and start ' +
       'it again. Otherwise use "rfs restore FILE"',
   );
 }

@@ -13,6 +13,8 @@ export interface JournalOwner {
   readonly leading: boolean;
   readonly membership: Membership | undefined;
   readonly appliedIndex: LogIndex;
+  /** Defined while the state lacks entries that precede the journal. */
+  readonly gap: object | undefined;
   membershipAt(index: LogIndex): Membership | undefined;
   /** The journal cannot be compacted, so the node must stop. */
   failed(error: Error): void;
@@ -45,9 +47,14 @@ export class JournalRetention {
     this.compactor.stop();
   }
 
-  /** The entry before the oldest one in the journal; undefined while this member has no group. */
+  /**
+   * The entry before the oldest one in the journal, to which a lagging member resets its own. Undefined while this member
+   * has no group, and while damage may hide entries that a store lacks: the reset could destroy their last copy.
+   */
   get journalStart(): RaftSnapshotMeta | undefined {
     const index = (this.journal.firstIndex - 1) as LogIndex;
+    const mayHideEntries = this.journal.damage !== undefined || this.owner.gap !== undefined;
+    if (mayHideEntries && this.durableIndex < index) return undefined;
     const membership = this.owner.membershipAt(index);
     return membership && { index, term: this.journal.term(index), membership };
   }

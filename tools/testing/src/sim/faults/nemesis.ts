@@ -11,8 +11,10 @@ import { drawKind } from '../world/swarm.js';
 import type { SimDatanode, SimMember } from '../world/types.js';
 import type { FaultKind } from './kinds.js';
 import {
+  corruptAllJournals,
   corruptEarlierJournalFrame,
   corruptLastJournalFrame,
+  corruptNewestSegment,
   flipBitInStoreRows,
   injectStateDivergence,
   makeJournalUnreadable,
@@ -89,6 +91,9 @@ export class Nemesis {
       'damage the last write': () => this.harm(corruptLastJournalFrame),
       'truncate the journal': () => this.harm(truncateJournal),
       'roll back the journal': () => this.harm(rollBackJournal),
+      'damage all journals': () => this.harm(({ world }) => corruptAllJournals(world, random)),
+      "damage the only namenode's journal": () =>
+        this.harm(() => corruptNewestSegment(world.members.find(({ isJournalNode }) => !isJournalNode)!, random)),
       'flip a stored bit': () => this.harm(flipBitInStoreRows),
       'revive a row': () => this.harm(resurrectDeletedRow),
       diverge: () => this.harm(injectStateDivergence),

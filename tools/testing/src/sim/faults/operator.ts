@@ -82,10 +82,11 @@ export class SimOperator {
     this.world.crash(member, 200 + this.world.random.below(3000));
   }
 
-  /** Takes the member’s vote away if the cluster is complete. Its leader gives the vote back later. */
+  /** Takes the member’s vote away if the cluster is complete, and has another namenode. Its leader gives the vote back later. */
   demote(member: SimMember): void {
     const leader = this.world.leader();
-    if (leader === undefined || !this.isWhole) return;
+    const hasOtherNamenode = this.world.members.some((other) => other !== member && !other.isJournalNode);
+    if (leader === undefined || !this.isWhole || !hasOtherNamenode) return;
     const { process, replicator } = leader.running!;
     const { voters, context } = replicator.membership!;
     const others = voters.filter((id) => id !== member.id);
@@ -161,7 +162,8 @@ export class SimOperator {
     if (member.running === undefined) return;
     const { process, replicator, integrity, store } = member.running;
     const { recovery } = replicator;
-    const isLost = (id: PeerId): boolean => world.members.every((other) => other.id !== id || world.gone.has(other));
+    const isLost = (id: PeerId): boolean =>
+      world.members.every((other) => other.id !== id || other.corrupted || world.gone.has(other));
     if (recovery === undefined) member.hasLostWrites = false;
     else if (!member.hasLostWrites && recovery.missingVoters.length > 0 && recovery.missingVoters.every(isLost))
       process.run(() => integrity.acceptLoss());
