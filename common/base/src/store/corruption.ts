@@ -5,6 +5,8 @@ import { RowMiss } from './row-miss.js';
  * abandons the work that needs the row. Unlike other misses, it lasts until the store is replaced.
  */
 export class StoreCorruption extends RowMiss {
+  /** Every message begins with this text, by which a client recognizes it in the output of fsck. */
+  static readonly MESSAGE_PREFIX = 'The store of the namespace is damaged';
   override readonly name = 'StoreCorruption';
   /** What was found, as a clause for other messages. */
   readonly finding: string;
@@ -17,7 +19,7 @@ export class StoreCorruption extends RowMiss {
     super();
     this.finding = finding;
     this.message =
-      `The store of the namespace is damaged: ${finding}. Unless another namenode or a checkpoint has an intact copy, restore a ` +
+      `${StoreCorruption.MESSAGE_PREFIX}: ${finding}. Unless another namenode or a checkpoint has an intact copy, restore a ` +
       'backup with "rfs restore FILE"';
   }
 }

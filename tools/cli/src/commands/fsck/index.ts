@@ -1,5 +1,6 @@
 import { pause } from '@rfs/base/env';
 import { FailureError, isFailure } from '@rfs/base/failure';
+import { StoreCorruption } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
 import { activeHttpAddress, fetchErrorToRefusal, HttpClient, parseRemoteException } from '@rfs/client/http';
 import { clientSettings } from '@rfs/client/settings';
@@ -74,7 +75,11 @@ async function runFsck(args: readonly string[], context: CommandContext, isRepea
     return listCorruptBlocks(path, (cookie) => readFsckResponse(client, withCookie(url, cookie)), terminal, json);
   const progress = new FsckProgressLine(terminal, systemClock);
   let output = '';
+  let hasMetDamage = false;
   await readFsckResponse(client, url, async (chunk) => {
+    hasMetDamage ||= (output.slice(-StoreCorruption.MESSAGE_PREFIX.length) + chunk).includes(
+      StoreCorruption.MESSAGE_PREFIX,
+    );
     output = json ? output + chunk : keepLastLines(output + chunk);
     if (!json) {
       progress.clear();
@@ -85,7 +90,7 @@ async function runFsck(args: readonly string[], context: CommandContext, isRepea
   });
   progress.clear();
   // A namenode that meets damage fails the check, and hands over its leadership.
-  if (!isRepeated && output.trimEnd().endsWith('FAILED') && (await hasFailedOver(url, urlOfActive))) {
+  if (!isRepeated && output.trimEnd().endsWith('FAILED') && (await hasFailedOver(url, urlOfActive, hasMetDamage))) {
     terminal.err('\nAnother namenode has become active, so the check begins again.\n');
     return runFsck(args, context, true);
   }
@@ -94,15 +99,19 @@ async function runFsck(args: readonly string[], context: CommandContext, isRepea
   return fsckExitCodeOf(output);
 }
 
-/** True if the active namenode is no longer the one at `used`. Waits for a while if none is active. */
-async function hasFailedOver(used: URL, urlOfActive: () => Promise<URL>): Promise<boolean> {
+/**
+ * True if the active namenode is no longer the one at `used`. Waits for a while if none is active.
+ * @param isExpected also wait while that one is still active, because it may not have begun its transfer yet
+ */
+async function hasFailedOver(used: URL, urlOfActive: () => Promise<URL>, isExpected: boolean): Promise<boolean> {
   for (const endMs = systemClock.monotonicMs() + FAILOVER_MS; systemClock.monotonicMs() < endMs; ) {
     try {
-      return (await urlOfActive()).host !== used.host;
+      if ((await urlOfActive()).host !== used.host) return true;
+      if (!isExpected) return false;
     } catch (error) {
       if (!(error instanceof FailureError)) throw error;
-      await pause(systemClock, POLL_MS);
     }
+    await pause(systemClock, POLL_MS);
   }
   return false;
 }
