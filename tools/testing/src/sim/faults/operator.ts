@@ -106,7 +106,7 @@ export class SimOperator {
     const { voters, learners, context } = replicator.membership!;
     const { durable } = replicator.retention.durableIndexReport;
     const all = [...voters, ...learners];
-    const mayVote = (id: PeerId): boolean => voters.includes(id) || replicator.progressOf(id)!.match > durable;
+    const mayVote = (id: PeerId): boolean => voters.includes(id) || (replicator.progressOf(id)?.match ?? 0) > durable;
     const newVoters = all.filter((id) => id === leader.id || (mayVote(id) && world.random.below(2) === 0));
     if (world.members.some(({ id }) => !all.includes(id))) return;
     const rest = all.filter((id) => !newVoters.includes(id));
