@@ -244,13 +244,7 @@ code_of() {
 # is_listening PORT: succeeds if that port of 127.0.0.1 accepts a connection
 is_listening() { (exec 3<> "/dev/tcp/127.0.0.1/$1") 2>/dev/null; }
 
-# free_port: a free port of 127.0.0.1, a different one each time. It is below the range for outgoing connections, so
-# that none takes it before the daemon listens. The next port stays free for the members of a namenode's group.
-free_port() {
-  local port; port=$(($(cat "$work/port" 2>/dev/null || echo $((10000 + RANDOM % 9000))) + 2))
-  while is_listening "$port" || is_listening $((port + 1)); do port=$((port + 2)); done
-  echo $port | tee "$work/port"
-}
+free_port() { "$compat/free-port.sh"; }
 
 # describe EXPRESSION: the value of a Python expression, in which the description of rfs up is d
 describe() { python3 -c "import json,sys; d=json.loads(sys.argv[1]); print($1)" "$DESCRIPTION"; }

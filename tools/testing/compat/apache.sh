@@ -10,7 +10,7 @@ if [ -n "${APACHE_NATIVE:-}" ]; then
   [ -f "$cache/native/libhadoop.so" ] || { echo "APACHE_NATIVE: there is no libhadoop.so for $(uname -m)" >&2; exit 1; }
   export LD_LIBRARY_PATH=$cache/native${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 fi
-port() { python3 -c 'import socket; s=socket.socket(); s.bind(("127.0.0.1",0)); print(s.getsockname()[1])'; }
+port() { "$here/free-port.sh"; }
 property() { printf '<property><name>%s</name><value>%s</value></property>\n' "$1" "$2"; }
 case $verb in
 up)

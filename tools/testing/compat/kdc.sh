@@ -4,9 +4,8 @@
 # TICKET_LIFETIME is the longest lifetime of tickets, such as 20s. KDC_ADDRESS is an address to listen on instead of loopback.
 set -euo pipefail
 dir=$1; realm=EXAMPLE.TEST; address=${KDC_ADDRESS:-127.0.0.1}; PATH=$PATH:/usr/sbin
-port() { python3 -c 'import socket; s=socket.socket(); s.bind(("127.0.0.1",0)); print(s.getsockname()[1])'; }
 
-kdc=$(port); export KRB5_CONFIG=$dir/krb5.conf KRB5_KDC_PROFILE=$dir/kdc.conf
+kdc=$("$(dirname "$0")/free-port.sh"); export KRB5_CONFIG=$dir/krb5.conf KRB5_KDC_PROFILE=$dir/kdc.conf
 cat > "$KRB5_CONFIG" <<END
 [libdefaults]
   default_realm = $realm

@@ -5,32 +5,26 @@
 # postgres.sh down DIR   stops it and removes DIR
 # DIR comes from `mktemp -d`. PostgreSQL refuses to run as root, so root gives it to the user nobody.
 set -euo pipefail
-directory=$2
+here=$(cd "$(dirname "$0")" && pwd); directory=$2
 PATH=$PATH:$(ls -d /usr/lib/postgresql/*/bin 2> /dev/null | tail -n 1 || true)
 command -v initdb > /dev/null || { echo "PostgreSQL is not installed" >&2; exit 1; }
 owner=()
 [ "$(id -u)" != 0 ] || { chown nobody "$directory"; owner=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups); }
 cd "$directory"
 
-# Below the range for outgoing connections, so that none takes it while the server is down.
-free_port() {
-  until port=$((29000 + RANDOM % 3000)); ! (exec 3<> "/dev/tcp/127.0.0.1/$port") 2> /dev/null; do :; done
-  echo "$port"
-}
-
 case $1 in
   up)
     if [ ! -d data ]; then
       echo open-sesame > password
       "${owner[@]}" initdb --no-sync --username=rfs --pwfile=password --auth=scram-sha-256 --locale=C data > /dev/null
-      free_port > port
+      "$here/free-port.sh" > port
     fi
     "${owner[@]}" pg_ctl start --silent --pgdata=data --log=log -o "-h 127.0.0.1 -p $(< port) -k ''" > /dev/null < /dev/null ||
       { tail log >&2; exit 1; }
     echo "postgres://rfs:$(< password)@127.0.0.1:$(< port)/postgres"
     ;;
   pool)
-    port=$(free_port)
+    port=$("$here/free-port.sh")
     echo "\"rfs\" \"$(< password)\"" > users
     printf '%s\n' '[databases]' "postgres = host=127.0.0.1 port=$(< port)" '[pgbouncer]' listen_addr=127.0.0.1 "listen_port=$port" \
       unix_socket_dir= pool_mode=session auth_type=scram-sha-256 auth_file=users pidfile=pooler.pid logfile=pooler.log > pooler.ini
