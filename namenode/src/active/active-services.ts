@@ -104,6 +104,7 @@ export class ActiveServices {
 
   private checkRole(): void {
     const { group, blocks, leaseMonitor, purger, clock } = this.deps;
+    blocks.safeMode.hasFollowed ||= group.leader !== undefined && group.leader.id !== group.self;
     if (group.leading === this.isLeader) return;
     this.isLeader = group.leading;
     this.version.stop();

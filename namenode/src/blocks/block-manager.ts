@@ -546,7 +546,7 @@ export class BlockManager {
   }
 
   private safeModeInputs(): SafeModeInputs {
-    const { status, saved, datanodes, redundancy, map } = this.parts;
+    const { status, safeMode, saved, datanodes, redundancy, map } = this.parts;
     const { safeBlocks } = redundancy;
     const completeBlocks = map.count(BlockState.COMPLETE);
     return {
@@ -555,7 +555,7 @@ export class BlockManager {
       liveDatanodes: datanodes.liveCount,
       // PERF: this visits all datanodes, and the message of a refused call does not need it.
       get mayTakeOver() {
-        return !status.leader && safeBlocks >= completeBlocks && datanodes.haveReported();
+        return (!status.leader || safeMode.hasFollowed) && safeBlocks >= completeBlocks && datanodes.haveReported();
       },
       get hasAllReports() {
         return saved.haveAllReported && datanodes.haveReported();

@@ -20,6 +20,19 @@ test('a follower that knows where all blocks are leaves the startup safe mode at
   assert.equal(cluster.blocks.safeMode.on, false);
 });
 
+test('a leader skips the extension only if it has taken over from another namenode', () => {
+  for (const hasFollowed of [true, false]) {
+    const cluster = new BlockManagerHarness({ safeModeExtensionMs: 30_000 }).start(1);
+    cluster.restore(1, 1);
+    cluster.blocks.endRebuild(GS);
+    cluster.blocks.safeMode.hasFollowed = hasFollowed;
+    cluster.blocks.setLeader(true, cluster.nowMs);
+    cluster.fullReport(0, [{ id: 1, stamp: 1001, lengthBytes: 100 }]);
+    cluster.settle();
+    assert.equal(cluster.blocks.safeMode.on, !hasFollowed);
+  }
+});
+
 for (const [what, change, endsSafeMode] of [
   ['has a newer stamp', { stamp: 1002 }, true],
   ['is longer', { lengthBytes: 101 }, true],

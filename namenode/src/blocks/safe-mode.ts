@@ -8,7 +8,7 @@ export interface SafeModeInputs {
   readonly safeBlocks: number;
   readonly completeBlocks: number;
   readonly liveDatanodes: number;
-  /** True if this node is a follower that knows the locations of all replicas on live datanodes. */
+  /** True if this node is or has been a follower, and knows the locations of all replicas on live datanodes. */
   readonly mayTakeOver: boolean;
   /** True if all storages from before a planned restart have reported, so that no other report is expected. */
   readonly hasAllReports: boolean;
@@ -29,6 +29,8 @@ export class SafeMode {
    * ends this safe mode.
    */
   outdated: string | undefined;
+  /** True once another namenode has led while this one ran. This one then takes over a running cluster. */
+  hasFollowed = false;
   private readonly config: BlockManagerConfig;
   private readonly future: FutureStampReplicas;
   private phase: Phase = 'WAITING';

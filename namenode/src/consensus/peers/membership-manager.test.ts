@@ -231,8 +231,41 @@ test('a member whose disk does not respond does not count as alive, and leadersh
   const responses: (Failure | undefined)[] = [];
   managed.membershipManager.remove(`n${alive}`, (refusal) => responses.push(refusal));
   managed.membershipManager.transfer(`n${hung}`, (refusal) => responses.push(refusal));
+  managed.group.run(1100);
   assert.match(responses[0]?.message ?? '', new RegExp(`n${hung} must catch up first`));
   assert.match(responses[1]?.message ?? '', /must catch up first/);
+});
+
+test('a transfer waits for a target that catches up soon', () => {
+  const managed = new ManagedGroup();
+  const [slow = 0] = managed.followerIds;
+  const disk = managed.group.disks.get(slow)!;
+  disk.step = () => false;
+  managed.group.leader!.replicator.propose(new Uint8Array([97]), {
+    applied: () => undefined,
+    refused: () => undefined,
+  });
+  managed.group.run(2000);
+  const responses: (Failure | undefined)[] = [];
+  managed.membershipManager.transfer(`n${slow}`, (refusal) => responses.push(refusal));
+  Reflect.deleteProperty(disk, 'step');
+  managed.group.run(1000);
+  assert.deepEqual([responses, managed.view.leader?.id], [[undefined], slow]);
+});
+
+test('a namenode in its startup safe mode is the successor only if there is no other', () => {
+  for (const [starting, successor] of [
+    [[0], 1],
+    [[1], 0],
+    [[0, 1], 0],
+  ] as const) {
+    const managed = new ManagedGroup();
+    const { followerIds } = managed;
+    for (const at of starting) managed.membershipManager.setStarting(followerIds[at]!, true);
+    managed.membershipManager.transfer('', (refusal) => assert.equal(refusal, undefined));
+    managed.group.run(1000);
+    assert.equal(managed.view.leader?.id, followerIds[successor]);
+  }
 });
 
 test('when two admin commands arrive together, the second must be retried', () => {

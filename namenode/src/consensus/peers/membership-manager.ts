@@ -30,6 +30,8 @@ const IDLE_CHECK_MS = 400;
 const CAUGHT_UP_ENTRIES = 1000;
 /** The time for the target of a transfer to become active. Raft itself aborts a transfer after an election timeout. */
 export const LEADERSHIP_TRANSFER_MS = 8000;
+/** The time for the target of a transfer to catch up. A new leader knows nothing about it until its first acknowledgement. */
+const TARGET_CATCH_UP_MS = 1000;
 const TRANSFER_CHECKS = { firstMs: 5, maxMs: 100 };
 
 /** Asks another member whether it leads and serves requests. The result is false if it does not respond. */
@@ -67,6 +69,8 @@ export class MembershipManager {
   private changing = false;
   /** The target of the transfer that this leader started because it should step down. */
   private transferTarget = NO_PEER;
+  /** The other namenodes that are in their startup safe mode. */
+  private readonly startingPeers = new Set<PeerId>();
 
   constructor(
     replicator: RaftReplicator,
@@ -190,30 +194,30 @@ export class MembershipManager {
     else this.remove(name, done);
   }
 
-  /**
-   * Transfers leadership to a member, by default to the namenode with the most log entries. Calls `done` once the
-   * target is active.
-   */
+  /** Records whether another member is in its startup safe mode, in which it would accept no changes as the leader. */
+  setStarting(peer: PeerId, isStarting: boolean): void {
+    if (isStarting && this.group.members.some(({ id }) => id === peer)) this.startingPeers.add(peer);
+    else this.startingPeers.delete(peer);
+  }
+
+  /** Transfers leadership to a member, by default to the best successor. Calls `done` once the target is active. */
   transfer(nameOrId: string, done: Done): void {
     const target = nameOrId === '' ? this.successor() : this.find(nameOrId);
-    if (target === undefined) {
-      done(nameOrId === '' ? noOtherCandidate() : unknown(nameOrId));
+    if (target === undefined) done(nameOrId === '' ? noOtherCandidate() : unknown(nameOrId));
+    else if (target.id === this.group.self) done(undefined);
+    else this.transferWhenCaughtUp(target, this.clock.monotonicMs() + TARGET_CATCH_UP_MS, done);
+  }
+
+  private transferWhenCaughtUp(target: RaftMemberInfo, deadlineMs: number, done: Done): void {
+    const progress = this.replicator.progressOf(target.id);
+    if (progress?.reachable === true && !progress.isCaughtUp && this.clock.monotonicMs() < deadlineMs) {
+      this.clock.setTimer(FIRST_CHECK_MS, () => this.transferWhenCaughtUp(target, deadlineMs, done));
       return;
     }
-    if (target.id === this.group.self) {
-      done(undefined);
-      return;
-    }
-    const refusal = this.changing ? notNow() : checkLeadershipTransfer(this.replicator, target);
-    if (refusal !== undefined) {
-      done(refusal);
-      return;
-    }
-    if (!this.replicator.transferTo(target.id)) {
-      done(failure('ServiceFailedException', `${target.name} has no vote yet`));
-      return;
-    }
-    this.awaitActive(target, done);
+    const refusal = this.changing || !this.leadsOthers() ? notNow() : checkLeadershipTransfer(this.replicator, target);
+    if (refusal !== undefined) done(refusal);
+    else if (this.replicator.transferTo(target.id)) this.awaitActive(target, done);
+    else done(failure('ServiceFailedException', `${target.name} has no vote yet`));
   }
 
   /** An elected member is active once it has applied the first entry of its term, which Raft's messages do not show. */
@@ -231,21 +235,15 @@ export class MembershipManager {
     check();
   }
 
-  /** The voting namenode, other than this one, with the highest match index. */
+  /** Of the other namenodes that can lead now, one that is not starting, and then the one with the most log entries. */
   private successor(): RaftMemberInfo | undefined {
-    let best: RaftMemberInfo | undefined;
-    let bestMatch = 0;
-    for (const member of this.group.members) {
-      if (member.role === 'journal' || member.id === this.group.self || this.replicator.unfitPeers.has(member.id))
-        continue;
-      const progress = this.replicator.progressOf(member.id);
-      if (progress === undefined || !progress.reachable || !progress.isCaughtUp || progress.match <= bestMatch)
-        continue;
-      if (this.replicator.membership?.voters.includes(member.id) !== true) continue;
-      best = member;
-      bestMatch = progress.match;
-    }
-    return best;
+    const { replicator, group } = this;
+    const matchOf = ({ id }: RaftMemberInfo): number => replicator.progressOf(id)?.match ?? 0;
+    const isStarting = ({ id }: RaftMemberInfo): number => Number(this.startingPeers.has(id));
+    return group.members
+      .filter(({ id }) => id !== group.self && replicator.membership?.voters.includes(id))
+      .filter((member) => matchOf(member) > 0 && checkLeadershipTransfer(replicator, member) === undefined)
+      .sort((a, b) => isStarting(a) - isStarting(b) || matchOf(b) - matchOf(a))[0];
   }
 
   /**

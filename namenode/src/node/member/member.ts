@@ -49,7 +49,7 @@ export interface StateReplication {
 /** What a namenode has, and a journal node lacks. */
 export interface MemberState extends Pick<IntegrityMonitoredState, 'store' | 'persist' | 'scrubCheckpoint'> {
   readonly machine: { readonly appliedIndex: number; readonly groupId: string };
-  readonly blocks: Pick<BlockManager, 'parityScan' | 'suspendsDeletions'>;
+  readonly blocks: Pick<BlockManager, 'parityScan' | 'suspendsDeletions' | 'safeMode'>;
   readonly replication: StateReplication;
 }
 
@@ -146,7 +146,7 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
     },
     broadcast: (report) => {
       scans.saveIfDue();
-      peers.broadcast({ ...report, parityScan: scans.parityScan });
+      peers.broadcast({ ...report, parityScan: scans.parityScan, isStarting: state?.blocks.safeMode.startup });
     },
     fetched,
     obstacle: () => fetcher?.obstacle,
@@ -159,6 +159,7 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
   });
   const onReport = (report: IntegrityReportProto): void => {
     if (report.from === replicator.leader) scans.adoptParityScan(report.parityScan);
+    membershipManager.setStarting(report.from, report.isStarting === true);
     integrity.onReport(report);
   };
   const source =

@@ -63,19 +63,8 @@ const SITES: Readonly<Record<string, Properties>> = {
 
 /** Runs an rfs command as the superuser. Throws if it fails. */
 export async function mustRun(words: readonly string[], conf: string): Promise<void> {
-  const environment = { HADOOP_CONF_DIR: conf, HADOOP_USER_NAME: SUPERUSER };
-  // A new leader refuses the next transfer until the target has acknowledged its log.
-  const untilCaughtUp = () =>
-    until('the followers have caught up', async () => {
-      const { out } = await runRfsInProcess(['haadmin', '-status', '--json'], environment);
-      const members: readonly { state: string; lag?: number }[] = JSON.parse(out).members;
-      return members.every(({ state, lag }) => state === 'unreachable' || lag === 0);
-    });
-  const isTransfer = words.includes('-transfer');
-  if (isTransfer) await untilCaughtUp();
-  const { code, err } = await runRfsInProcess(words, environment);
+  const { code, err } = await runRfsInProcess(words, { HADOOP_CONF_DIR: conf, HADOOP_USER_NAME: SUPERUSER });
   if (code !== 0) throw new Error(`rfs ${words.join(' ')}: ${err}`);
-  if (isTransfer) await untilCaughtUp();
 }
 
 /** Starts a cluster without HA and one with three namenodes. Both end with this process, or with `stop`. */

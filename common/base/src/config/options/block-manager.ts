@@ -212,8 +212,8 @@ export const blockManagerOptions = {
     type: durationSetting('ms'),
     default: '30000',
     help:
-      'How long safe mode continues after the threshold is reached. A follower that knows the locations of all ' +
-      'blocks does not wait. Unless it is set, neither does a namenode to which all storages have reported after a clean stop.',
+      'How long safe mode continues after the threshold is reached. A namenode that is or has been a follower does not wait once it ' +
+      'knows the locations of all blocks. Unless it is set, neither does a namenode to which all storages have reported after a clean stop.',
   }),
   decommissionIntervalMs: defineOption({
     key: 'dfs.namenode.decommission.interval',

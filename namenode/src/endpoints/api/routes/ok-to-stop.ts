@@ -104,7 +104,7 @@ export function checkMembersOkToStop(
   const hasNamenode = able.some(({ member }) => member.role !== MemberRole.JOURNAL);
   if (staying.length === voters.length) return verdict([]);
   if (able.length >= quorum && hasNamenode) {
-    // Any voter can become the next leader, and one in safe mode would then wait for the safe mode extension.
+    // Any voter can become the next leader, and one in safe mode accepts no changes until the datanodes have reported.
     const starting = stopping.some(({ member }) => member.id === self) ? staying.filter(isStarting) : [];
     return verdict(starting.map(({ member }) => `${member.name} is still in safe mode, and could become the leader.`));
   }
