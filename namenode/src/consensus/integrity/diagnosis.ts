@@ -72,7 +72,7 @@ function* problemsOf(symptoms: IntegritySymptoms): Generator<[MemberCondition, s
     // The other namenodes would take `DAMAGED` for damage in the store that they share.
     yield [
       symptoms.isShared ? MemberCondition.JOURNAL_DAMAGED : unlessRepairing(MemberCondition.DAMAGED),
-      `The store of ${name} lacks the entries up to ${gap.lastIndex}, which damage in its journal hides. ${gapText(symptoms, gap.absentMembers)}`,
+      `The store of ${name} lacks the entries up to ${gap.lastIndex}, which are damaged or missing in its journal. ${gapText(symptoms, gap.absentMembers)}`,
     ];
   } else if (disputes.length > 0) {
     const next = symptoms.isShared

@@ -114,7 +114,7 @@ export class IntegrityMonitor {
     if (this.isShared) history.update({ rejectedBy: undefined });
     if (state === undefined) return;
     const { gap } = replicator;
-    if (gap) log.warn('fetching entries that damage in the journal hides', { from: gap.firstIndex, to: gap.lastIndex });
+    if (gap) log.warn('fetching entries that the journal lacks', { from: gap.firstIndex, to: gap.lastIndex });
     replicator.loop.listener = { onApplied: () => this.onApplied(), onReplaced: () => this.onReplaced() };
     state.store.onDamage = (damage) => {
       if (!this.ticks.isStarted) return;

@@ -6,7 +6,7 @@ import type { IntegrityHistory } from './history.js';
 /** What a member knows about itself and the others. */
 export interface IntegrityFacts {
   readonly isStoreDamaged: boolean;
-  /** Its state lacks entries that damage in its journal hides. It fetches them, unless a state arrives first. */
+  /** Its state lacks entries that are damaged or missing in its journal. It fetches them, unless a state arrives first. */
   readonly hasGap: boolean;
   readonly rejectedBy: IntegrityHistory['rejectedBy'];
   /** Its state differs from another one, and there is no majority. */

@@ -110,8 +110,7 @@ export function addMemberProtocols(table: ProtocolTable, services: MemberProtoco
     },
     continueJournal: (call, { name }) => {
       const offer = offerJournalContinuation(replicator, name);
-      if (offer === undefined)
-        call.fail(failure('IOException', 'This node does not lead a group with that sole namenode'));
+      if (offer === undefined) call.fail(failure('IOException', `This node offers no continuation to ${name}`));
       else call.reply(offer);
     },
   });

@@ -14,12 +14,17 @@ function membershipOf(voters: number[], clusterId = 'CID-test', incarnation?: In
 
 const restored = (id: number, ...ancestors: number[]): IncarnationProto => ({ id, restoredMs: 1, index: 1, ancestors });
 
-test('a group with several namenodes offers no continuation', () => {
+test('a namenode that leads offers a continuation only while it is withdrawn', () => {
   const group = new SimulatedRaftGroup([1, 2, 3]);
   group.run(3000);
   assert.ok(group.leader!.replicator.lastOwnCommit);
   for (const { replicator } of group.benches.values())
     for (const name of ['n1', 'n2', 'n3']) assert.equal(offerJournalContinuation(replicator, name), undefined);
+  const { replicator } = group.leader!;
+  const other = group.followers[0]!.replicator.self;
+  replicator.withdraw(true);
+  const owners = [other, replicator.self, 9].map((id) => offerJournalContinuation(replicator, `n${id}`)?.owner);
+  assert.deepEqual(owners, [other, undefined, undefined]);
 });
 
 test('an offer must be meant for the owner of the journal, and come from its group', () => {

@@ -1,6 +1,6 @@
 // A member whose damaged journal hides its vote, the membership or the commit index normally joins again under a new id.
-// The only namenode cannot: no other could admit it or send it a state. So it keeps its id and its store, and continues its
-// journal after an entry that a leading journal node has committed. It then recovers as after any loss of writes, and
+// That needs a leader that can admit it and send it a state. Under any other leader, a namenode keeps its id and its store,
+// and continues its journal after an entry that the leader has committed. It then recovers as after any loss of writes, and
 // fetches the entries that its store lacks.
 
 import { MalformedBytes } from '@rfs/base/bytes';
@@ -10,18 +10,19 @@ import { decodeMembership, encodeMembership } from '../raft/index.js';
 import { decodeRoster, type RaftReplicator } from '../replicator/index.js';
 import { isRaftGroupRestoredFrom } from './conflicting-groups.js';
 
-/** Where the member `name` may continue its journal. Undefined unless this member leads, and that one is the only namenode. */
+/** Where the voting namenode `name` may continue its journal. Undefined unless this member leads without a usable state. */
 export function offerJournalContinuation(
-  { lastOwnCommit: mark, self }: RaftReplicator,
+  { lastOwnCommit: mark, self, isWithdrawn }: RaftReplicator,
   name: string,
 ): JournalContinuationProto | undefined {
   if (mark === undefined) return undefined;
   const { index, term, membership } = mark;
-  const [only, other] = decodeRoster(membership.context).members.filter(
+  const namenodes = decodeRoster(membership.context).members.filter(
     ({ id, role }) => role === 'namenode' && membership.voters.includes(id),
   );
-  if (only?.name !== name || only.id === self || other !== undefined) return undefined;
-  return { owner: only.id, index, term, membership: encodeMembership(membership) };
+  const owner = namenodes.find((member) => member.name === name && member.id !== self);
+  if (owner === undefined || (!isWithdrawn && namenodes.some(({ id }) => id === self))) return undefined;
+  return { owner: owner.id, index, term, membership: encodeMembership(membership) };
 }
 
 /** True if an offer is well-formed, and nothing in the damaged journal shows that it is meant for another member or group. */

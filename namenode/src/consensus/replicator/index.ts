@@ -22,7 +22,6 @@ export {
   isGapFillable,
   isSoleVoterIn,
   readJournalRoster,
-  reportStoreBehindJournal,
 } from './start.js';
 export type {
   CommittedEntryFetcher,

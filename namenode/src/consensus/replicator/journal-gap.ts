@@ -4,8 +4,9 @@ import type { Journal } from '../journal/index.js';
 import type { LogEntry, PeerId } from '../raft/index.js';
 import type { ApplyLoop } from './apply-loop.js';
 import { requestEntries } from './entry-requests.js';
-import { readJournalRoster } from './start.js';
-import type { CommittedEntryFetcher } from './types.js';
+import type { ReplicatorOptions } from './options.js';
+import { isGapFillable, readJournalRoster } from './start.js';
+import type { CommittedEntryFetcher, SharedState } from './types.js';
 
 /** The pause after no member has sent the next entry. */
 const RETRY_MS = 1000;
@@ -22,7 +23,7 @@ interface JournalGapDeps {
 }
 
 /**
- * The committed entries between a namenode's state and the start of its log, which damage in the journal hides. They are
+ * The committed entries between a namenode's state and the start of its log, which are damaged or were deleted. They are
  * fetched in batches from any member, this one included, and applied without being written to the journal. So a start
  * after a crash finds the rest of the gap again. The Raft core treats these entries as compacted.
  */
@@ -114,4 +115,27 @@ export class JournalGap {
       loop.raise(index);
     });
   }
+}
+
+/**
+ * The gap at a member's start; undefined if there is none, or if it cannot be filled.
+ * @param skipTo see `RaftSnapshotInstaller.skipTo`
+ */
+export function findJournalGap(
+  journal: Journal,
+  loop: ApplyLoop,
+  { applier, clock, fetchEntries: fetch }: ReplicatorOptions,
+  skipTo: (shared: SharedState, index: LogIndex) => boolean,
+): JournalGap | undefined {
+  if (fetch === undefined || loop.damage !== undefined || !isGapFillable(journal, loop.appliedIndex)) return undefined;
+  const { shared } = applier;
+  const appliedTerm = (shared ?? applier).appliedTerm!;
+  return new JournalGap({
+    journal,
+    loop,
+    appliedTerm,
+    fetch,
+    clock,
+    skipTo: (index) => shared !== undefined && skipTo(shared, index),
+  });
 }

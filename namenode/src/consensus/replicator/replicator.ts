@@ -1,6 +1,5 @@
 import { assert } from '@rfs/base/assert';
 import type { Failure } from '@rfs/base/failure';
-import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { StoreCorruption } from '@rfs/base/store';
 import { type CommittedEntries, type CommittedRange, Journal, type JournalObserver } from '../journal/index.js';
@@ -20,7 +19,7 @@ import { ApplyLoop, type ApplyLoopEntrySource } from './apply-loop.js';
 import { HungDiskMonitor } from './disk-monitor.js';
 import { ElectionClock } from './election-clock.js';
 import { requestEntriesAsAppend } from './entry-requests.js';
-import { JournalGap } from './journal-gap.js';
+import { findJournalGap, type JournalGap } from './journal-gap.js';
 import { LeadershipTracker } from './members/leadership.js';
 import { EMPTY_MEMBER_ROSTER, type MemberRoster } from './members/roster.js';
 import { DEFAULT_REPLICATOR_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from './options.js';
@@ -41,9 +40,9 @@ import { RaftSnapshotInstaller, type RaftSnapshotInstallTarget } from './snapsho
 import {
   bootstrapRaftLog,
   checkJournalAtStartup,
+  committedEntryLost,
   createRaftCore,
   hasOtherNamenodeIn,
-  isGapFillable,
   isJournalBlank,
   isSoleVoterIn,
   journalHasAppliedEntry,
@@ -106,7 +105,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     applier.opened?.(Math.max(commit, this.journal.firstIndex - 1) as LogIndex, this.journal);
     this.loop = new ApplyLoop(applier, this, clock, defer, observer, this.limits);
     this.installer = new RaftSnapshotInstaller(options.transfer, this.journal, this.loop, this);
-    this.initialGap = this.findGap();
+    this.initialGap = findJournalGap(this.journal, this.loop, options, (shared, index) =>
+      this.installer.skipTo(this.core!, shared, index),
+    );
     this.spaceGuard = new DiskSpaceGuard(
       this.journal,
       applier,
@@ -204,7 +205,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.loop.damage !== undefined && this.core?.isSoleVoter !== true;
   }
 
-  /** Defined while the state lacks entries that damage in the journal hides. */
+  /** Defined while the state lacks entries that are damaged or missing in the journal. */
   get gap(): JournalGap | undefined {
     return this.initialGap?.isOpen ? this.initialGap : undefined;
   }
@@ -479,16 +480,6 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     preloadEntriesForPeers(this.journal, core.membership, this.options.defer);
   }
 
-  private findGap(): JournalGap | undefined {
-    const { journal, loop, installer } = this;
-    const { applier, clock, fetchEntries: fetch } = this.options;
-    if (fetch === undefined || loop.damage !== undefined || !isGapFillable(journal, loop.appliedIndex))
-      return undefined;
-    const { shared } = applier;
-    const skipTo = (index: LogIndex): boolean => shared !== undefined && installer.skipTo(this.core!, shared, index);
-    return new JournalGap({ journal, loop, appliedTerm: (shared ?? applier).appliedTerm!, fetch, skipTo, clock });
-  }
-
   /** Continues after entries of the gap were applied: with its next batch, or with the log. */
   private advanceGap(): void {
     this.initialGap!.advance();
@@ -594,12 +585,4 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     this.proposals.refuseAll(refusal);
     this.reads.refuseAll(refusal);
   }
-}
-
-function committedEntryLost(index: LogIndex, directory: string): StartRefused {
-  return new StartRefused(
-    `the committed entry ${index} in ${directory} differs from the leader's: the other members have continued without it, ` +
-      'after "rfs haadmin -acceptLoss" or a rollback of their disks. Nothing was discarded. To follow them, empty the name ' +
-      'directory of this node, except for its cluster-secret. To keep its version, stop all members and run "rfs restore --in-place" here',
-  );
 }

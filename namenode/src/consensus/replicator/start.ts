@@ -1,6 +1,5 @@
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { StoreCorruption } from '@rfs/base/store';
 import { type Journal, JournalCorruption, journalHasEntry, orJournalCorruption } from '../journal/index.js';
 import {
   decodeMembership,
@@ -14,7 +13,7 @@ import {
 } from '../raft/index.js';
 import { decodeRoster, type MemberRoster } from './members/roster.js';
 import type { ReplicatorOptions } from './options.js';
-import type { Defer, LogApplier, StartupJournalView } from './types.js';
+import type { Defer, LogApplier } from './types.js';
 
 /** The Raft id of the member that creates a cluster. Members that join get other ids. */
 export const FIRST_MEMBER_ID = 1;
@@ -48,27 +47,13 @@ export function hasOtherNamenodeIn(journal: Pick<Journal, 'memberships' | 'owner
   );
 }
 
-/**
- * True if the journal lacks entries after `appliedIndex`, and there are other members that may have them. A journal without
- * its oldest files looks intact, and counts only if no other namenode can send a state.
- */
+/** True if the journal lacks entries after `appliedIndex`, and there are other members that may have them. */
 export function isGapFillable(
-  journal: Pick<Journal, 'memberships' | 'owner' | 'firstIndex' | 'damage'>,
+  journal: Pick<Journal, 'memberships' | 'owner' | 'firstIndex'>,
   appliedIndex: number,
 ): boolean {
   if (appliedIndex >= journal.firstIndex - 1) return false;
-  if (journal.damage === undefined && hasOtherNamenodeIn(journal)) return false;
   return readJournalRoster(journal)?.members.some(({ id }) => id !== journal.owner) === true;
-}
-
-/** Reports a store from which an intact journal does not continue as damaged, if another namenode can replace it. */
-export function reportStoreBehindJournal(
-  store: { report(damage: StoreCorruption): void },
-  appliedIndex: number,
-  journal: StartupJournalView,
-): void {
-  if (appliedIndex < journal.firstIndex - 1 && journal.damage === undefined && hasOtherNamenodeIn(journal))
-    store.report(new StoreCorruption('it is older than the journal'));
 }
 
 /**
@@ -131,6 +116,15 @@ function entriesLost(applied: number, directory: string, found: string): StartRe
     `the state holds entry ${applied}, but the journal in ${directory} ${found}: entries that were on disk are lost. ` +
       'If another namenode of the group is healthy, empty the name directory of this node, keep its cluster-secret, and start ' +
       'it again. Otherwise use "rfs restore FILE"',
+  );
+}
+
+/** The error with which a member exits if the leader lacks an entry that the member knows to be committed. */
+export function committedEntryLost(index: LogIndex, directory: string): StartRefused {
+  return new StartRefused(
+    `the committed entry ${index} in ${directory} differs from the leader's: the other members have continued without it, ` +
+      'after "rfs haadmin -acceptLoss" or a rollback of their disks. Nothing was discarded. To follow them, empty the name ' +
+      'directory of this node, except for its cluster-secret. To keep its version, stop all members and run "rfs restore --in-place" here',
   );
 }
 

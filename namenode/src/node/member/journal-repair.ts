@@ -22,7 +22,7 @@ const ATTEMPTS_PER_LINE = 60;
 
 /**
  * Starts a member, and replaces its journal if a part that it needs is damaged. Such a member cannot know what it has
- * promised, so it sets its files aside and joins again under a new Raft id. The only namenode of a group continues its
+ * promised, so it sets its files aside and joins again under a new Raft id. While no namenode can admit it, a namenode continues its
  * journal instead. Rejects with JournalCorruption if it knows no other members.
  * @param start must release all that it has opened if it fails
  */
@@ -44,10 +44,7 @@ export async function withJournalRepair<Node>(
   }
 }
 
-/**
- * Changes nothing until a namenode with a trusted state leads a quorum without this member, or a journal node does and
- * there is no other namenode.
- */
+/** Changes nothing until a namenode with a trusted state leads a quorum without this member, or a leader offers a continuation. */
 async function repairWhenLed(
   config: Config,
   env: NamenodeEnv,
@@ -101,7 +98,7 @@ async function continueJournal(
   const directory = join(nameDirectory, JOURNAL_DIRECTORY_NAME);
   const remains = findJournalRemains(disk, directory);
   if (!fitsJournalRemains(offer, remains)) return false;
-  log.warn('continuing the damaged journal after an entry that the journal nodes have committed', {
+  log.warn('continuing the damaged journal after an entry that the other members have committed', {
     index: offer.index,
   });
   const options = { disk, directory, random: random.fork('continuation') };

@@ -11,7 +11,6 @@ import {
   hasOtherNamenodeIn,
   type LogApplier,
   readJournalRoster,
-  reportStoreBehindJournal,
   type StartupJournalView,
 } from '../../consensus/replicator/index.js';
 import type { StateMachine } from '../../namespace/index.js';
@@ -59,7 +58,6 @@ function applierOf(machine: StateMachine, store: ReplaceableLmdbStore, onBatch: 
     },
     opened: (_committed, journal) => {
       checkBelongsTo(journal, machine, store.directory);
-      reportStoreBehindJournal(store, machine.appliedIndex, journal);
       if (hasOtherNamenodeIn(journal)) unusable = store.damage;
     },
     applyBatch: (entries, results) => {

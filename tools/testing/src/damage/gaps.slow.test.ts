@@ -13,14 +13,15 @@ import {
 } from './members.fixture.js';
 
 const PATHS = ['/first', '/second', '/third', '/fourth', '/fifth', '/sixth'];
+/** `rfs up` starts no majority of journal nodes, so one of its namenodes becomes a journal node later. */
+const INITIAL_SIZES = { '3': '3', '2+1': '2+1', '1+2': '2+1', '2+3': '3+2' } as const;
 
 /** Starts a group, makes changes that no store has flushed, and kills all members. */
-async function crashedGroup(t: TestContext, namenodes: '3' | '1+2', ...words: string[]) {
-  const size = namenodes === '3' ? '3' : '2+1';
+async function crashedGroup(t: TestContext, namenodes: keyof typeof INITIAL_SIZES, ...words: string[]) {
   const group = await startCorruptibleMembers(
     t,
     '--namenodes',
-    size,
+    INITIAL_SIZES[namenodes],
     '-Drfs.namenode.store.flush-interval=1h',
     ...words,
   );
@@ -28,10 +29,11 @@ async function crashedGroup(t: TestContext, namenodes: '3' | '1+2', ...words: st
   // The clients' configuration may name a journal node.
   const fs = (line: string) => group.rfs(`fs -fs hdfs://${members[0].described.rpc} ${line}`);
   await group.untilHealthy();
-  if (namenodes === '1+2') {
-    await group.rfs(`haadmin -remove ${members[1].name}`);
-    await members[1].becomeJournalNode();
-    await until('it has joined', async () => (await group.rfs('haadmin -status')).includes(members[1].name));
+  if (namenodes !== INITIAL_SIZES[namenodes]) {
+    const converted = members[Number.parseInt(namenodes, 10)]!;
+    await group.rfs(`haadmin -remove ${converted.name}`);
+    await converted.becomeJournalNode();
+    await until('it has joined', async () => (await group.rfs('haadmin -status')).includes(converted.name));
     await group.untilHealthy();
   }
   for (const path of PATHS) {
@@ -67,31 +69,41 @@ test('the only namenode waits for a journal node that has its damaged entry, and
   await fs('-ls /newest');
 });
 
-test('the only namenode continues a journal whose damage hides its vote and the membership', async (t) => {
-  const { members, untilRepaired } = await crashedGroup(t, '1+2');
-  const [namenode, ...journalNodes] = members;
-  const damaged = namenode.segments.at(-1)!;
-  corruptSegmentHeader(damaged);
-  const waiting = namenode.start();
-  await until('it waits', () => waiting.log.includes('waiting for a leader'));
-  for (const member of journalNodes) member.start();
-  await untilRepaired();
-  assert.match(waiting.log, /continuing the damaged journal/);
-  assert.ok(!existsSync(damaged));
-});
+for (const [size, count] of [
+  ['1+2', 1],
+  ['2+3', 2],
+] as const) {
+  test(`the namenodes of a group of ${size} continue journals whose damage hides their votes and the membership`, async (t) => {
+    const { members, untilRepaired } = await crashedGroup(t, size);
+    const namenodes = members.slice(0, count);
+    const damaged = namenodes.map(({ segments }) => segments.at(-1)!);
+    for (const path of damaged) corruptSegmentHeader(path);
+    const waiting = namenodes.map((member) => member.start());
+    await until('they wait', () => waiting.every(({ log }) => log.includes('waiting for a leader')));
+    for (const member of members.slice(count)) member.start();
+    await untilRepaired();
+    assert.ok(waiting.some(({ log }) => log.includes('continuing the damaged journal')));
+    assert.deepEqual(damaged.filter(existsSync), []);
+  });
+}
 
-test('the only namenode fetches the entries of a deleted oldest segment', async (t) => {
-  const { members, fs, untilRepaired } = await crashedGroup(t, '1+2', '-Drfs.journal.segment.bytes=65536');
-  const [namenode] = members;
-  for (const member of members) member.start();
-  const padding = `/${'x'.repeat(250)}`.repeat(20);
-  for (let i = 0; namenode.segments.length < 3; i++) await fs(`-mkdir -p /${i}${padding}`);
-  await namenode.stop('SIGKILL');
-  rmSync(namenode.segments[0]!);
-  const restarted = namenode.start();
-  await untilRepaired();
-  assert.match(restarted.log, /fetching entries/);
-});
+for (const [size, count] of [
+  ['1+2', 1],
+  ['2+1', 2],
+] as const) {
+  test(`the namenodes of a group of ${size} fetch the entries of their deleted oldest segments`, async (t) => {
+    const { members, fs, untilRepaired } = await crashedGroup(t, size, '-Drfs.journal.segment.bytes=65536');
+    const namenodes = members.slice(0, count);
+    for (const member of members) member.start();
+    const padding = `/${'x'.repeat(250)}`.repeat(20);
+    for (let i = 0; namenodes.some(({ segments }) => segments.length < 3); i++) await fs(`-mkdir -p /${i}${padding}`);
+    await Promise.all(namenodes.map((member) => member.stop('SIGKILL')));
+    for (const { segments } of namenodes) rmSync(segments[0]!);
+    const restarted = namenodes.map((member) => member.start());
+    await untilRepaired();
+    for (const { log } of restarted) assert.match(log, /fetching entries/);
+  });
+}
 
 test('the only namenode continues a journal that has lost all its files', async (t) => {
   const { members, fs, untilRepaired } = await crashedGroup(t, '1+2');
@@ -138,5 +150,5 @@ test('three namenodes with a remote store fill the gaps in their journals', asyn
   for (const [at, { segments }] of members.entries()) corruptTextInFile(segments.at(-1)!, PATHS[at]!);
   const processes = members.map((member) => member.start());
   await untilRepaired();
-  assert.ok(processes.some(({ log }) => log.includes('fetching entries that damage')));
+  assert.ok(processes.some(({ log }) => log.includes('fetching entries that the journal lacks')));
 });

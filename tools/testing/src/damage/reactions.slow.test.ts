@@ -102,7 +102,7 @@ test('a majority starts from journals with damage in entries that their stores l
   for (const member of members) member.start();
   await untilHealthy();
   for (const { caller } of members) assert.equal(await caller.exists('/ledger'), true);
-  for (const { process } of members.slice(1)) assert.match(process!.log, /fetching entries that damage/);
+  for (const { process } of members.slice(1)) assert.match(process!.log, /fetching entries that the journal lacks/);
 });
 
 test('a member whose configuration names no other members replaces its journal', async (t) => {

@@ -16,7 +16,7 @@ its own world: the machines, the kinds of faults and jobs, their rates, timeouts
   --events N   events of a run, before all is left to become well again [${SIM_EVENTS}]
   --faults MS  between two faults, on average; 0 for none [as the seed says]
   --think MS   between two wishes of a client, on average [as the seed says]
-  --sole-namenode  the group has one namenode and two journal nodes
+  --namenodes N  the group has so many namenodes, and one more journal node [as the seed says]
   --datanodes N  0 for files without blocks [as the seed says]
   --racks N    the datanodes are spread over so many racks [as the seed says]
   --workers N  the worker threads of each namenode [as the seed says]
@@ -47,7 +47,7 @@ const { values } = parseArgs({
     racks: { type: 'string' },
     workers: { type: 'string' },
     nameservices: { type: 'string' },
-    'sole-namenode': { type: 'boolean', default: false },
+    namenodes: { type: 'string' },
     upgrades: { type: 'boolean', default: false },
     zones: { type: 'boolean' },
     caches: { type: 'boolean' },
@@ -76,7 +76,7 @@ else if (values.bug === undefined) simulateAll();
 else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) search(bug);
 
 function simulateAll(): void {
-  const { faults, think, datanodes, racks, workers, nameservices } = values;
+  const { faults, think, datanodes, racks, workers, nameservices, namenodes } = values;
   const options = {
     events: Number(values.events),
     ...(faults !== undefined && { faultMs: Number(faults) }),
@@ -85,7 +85,7 @@ function simulateAll(): void {
     ...(racks !== undefined && { racks: Number(racks) }),
     ...(workers !== undefined && { workers: Number(workers) }),
     ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
-    ...(values['sole-namenode'] && { voters: 3, journalNodes: 2 }),
+    ...(namenodes !== undefined && { voters: 2 * Number(namenodes) + 1, journalNodes: Number(namenodes) + 1 }),
     ...(values.upgrades && { upgrades: true }),
     ...(values.groups && { groups: true }),
     ...(values.ring && { ring: true }),
@@ -122,14 +122,13 @@ async function simulateAllVolumes(starts: number): Promise<void> {
 
 /** The command that repeats this run. */
 function again(seed: number): string {
-  const given = (['events', 'faults', 'think', 'datanodes', 'racks', 'nameservices'] as const).filter(
-    (name) => values[name] !== undefined,
-  );
+  const given = (
+    ['events', 'faults', 'think', 'datanodes', 'racks', 'workers', 'nameservices', 'namenodes'] as const
+  ).filter((name) => values[name] !== undefined);
   return [
     'npm run sim -- --seed',
     seed,
     ...given.map((name) => `--${name} ${values[name]}`),
-    ...(values['sole-namenode'] ? ['--sole-namenode'] : []),
     ...(values.upgrades ? ['--upgrades'] : []),
     ...(values.groups ? ['--groups'] : []),
     ...(values.ring ? ['--ring'] : []),

@@ -23,7 +23,7 @@ export function drawSimPlan(options: SimOptions) {
   const isFederated = (options.nameservices ?? 1) > 1;
   const voters = options.voters ?? (isFederated ? 3 : one('voters', 1, 3, 3, 3, 3, 5));
   const journalNodes = options.journalNodes ?? random.fork('journal nodes').below((voters + 1) / 2);
-  const losesDisks = options.losesDisks ?? (voters - journalNodes > 1 && oneIn('loses disks', 2));
+  const losesDisks = options.losesDisks ?? (voters > 1 && oneIn('loses disks', 2));
   const datanodes =
     options.datanodes ?? (groups ? one('datanodes', 5, 6, 7, 8, 12) : one('datanodes', 0, 0, 3, 3, 4, 5, 6, 7, 12));
   const bounds: WorkloadLimits = {
@@ -48,7 +48,7 @@ export function drawSimPlan(options: SimOptions) {
     losesDisks,
     damagesJournals: hasSpareState,
     fillsGaps: voters > 1 && !isFederated,
-    soleNamenode: voters > 1 && voters - journalNodes === 1,
+    journalMajority: journalNodes > voters / 2,
     damagesRows: hasSpareState && !remote && !isFederated,
     remote,
     workers: workers > 0,

@@ -71,9 +71,15 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --remote`);
     });
 
-    test(`seed ${seed} with a sole namenode`, () => {
-      const { violation } = runClusterSimulation({ seed, events: EVENTS, voters: 3, journalNodes: 2 });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --sole-namenode`);
+    test(`seed ${seed} with a majority of journal nodes`, () => {
+      const namenodes = 1 + (seed % 2);
+      const { violation } = runClusterSimulation({
+        seed,
+        events: EVENTS,
+        voters: 2 * namenodes + 1,
+        journalNodes: namenodes + 1,
+      });
+      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --namenodes ${namenodes}`);
     });
 
     test(`seed ${seed} with an upgrade`, () => {

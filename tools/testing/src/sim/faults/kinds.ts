@@ -38,7 +38,7 @@ export const FAULT_WEIGHTS = {
     'roll back the journal': 3,
   },
   fillsGaps: { 'damage all journals': 4 },
-  soleNamenode: { "damage the only namenode's journal": 6 },
+  journalMajority: { "damage the namenodes' journals": 6, "delete the namenodes' oldest segments": 4 },
   damagesRows: { 'flip a stored bit': 6, 'revive a row': 2, diverge: 3 },
   remote: { 'store away': 8, 'cut off from the store': 8, 'slow store': 8, 'uncertain commits': 10 },
   workers: { 'kill a worker': 6, 'pause a worker': 8 },

@@ -15,6 +15,7 @@ import {
   corruptEarlierJournalFrame,
   corruptLastJournalFrame,
   corruptNewestSegment,
+  deleteOldestSegments,
   flipBitInStoreRows,
   injectStateDivergence,
   makeJournalUnreadable,
@@ -92,8 +93,8 @@ export class Nemesis {
       'truncate the journal': () => this.harm(truncateJournal),
       'roll back the journal': () => this.harm(rollBackJournal),
       'damage all journals': () => this.harm(({ world }) => corruptAllJournals(world, random)),
-      "damage the only namenode's journal": () =>
-        this.harm(() => corruptNewestSegment(world.members.find(({ isJournalNode }) => !isJournalNode)!, random)),
+      "damage the namenodes' journals": () => this.harmNamenodes(corruptNewestSegment),
+      "delete the namenodes' oldest segments": () => this.harmNamenodes(deleteOldestSegments),
       'flip a stored bit': () => this.harm(flipBitInStoreRows),
       'revive a row': () => this.harm(resurrectDeletedRow),
       diverge: () => this.harm(injectStateDivergence),
@@ -111,6 +112,12 @@ export class Nemesis {
   /** Damages one member, if all others are intact. */
   private harm(fault: (member: SimMember, random: Random) => void): void {
     if (this.mayHarm()) fault(this.pick(), this.random);
+  }
+
+  /** Damages all namenodes, if all members are intact. The journal nodes must be a majority. */
+  private harmNamenodes(fault: (member: SimMember, random: Random) => void): void {
+    if (!this.mayHarm()) return;
+    for (const member of this.world.members) if (!member.isJournalNode) fault(member, this.random);
   }
 
   private disturbStore(begin: (store: SimRemoteStore) => void): void {
@@ -387,8 +394,7 @@ export class Nemesis {
 
   /** A disk may be lost only while all others are good: no quorum survives the loss of a majority. */
   private loseDisk(member: SimMember): void {
-    if (!this.mayHarm()) return;
-    this.world.operator.lost(member);
+    if (this.mayHarm() && this.world.operator.isReplaceable(member)) this.world.operator.lost(member);
   }
 
   /** The removed member comes back with an empty disk. */

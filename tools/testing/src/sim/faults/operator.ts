@@ -70,6 +70,11 @@ export class SimOperator {
     });
   }
 
+  /** False for the only namenode, because no other member has a state. */
+  isReplaceable(member: SimMember): boolean {
+    return this.world.members.some((other) => other !== member && !other.isJournalNode);
+  }
+
   /** The member’s disk is lost or cannot be trusted. */
   lost(member: SimMember): void {
     member.crash();
@@ -85,8 +90,7 @@ export class SimOperator {
   /** Takes the member’s vote away if the cluster is complete, and has another namenode. Its leader gives the vote back later. */
   demote(member: SimMember): void {
     const leader = this.world.leader();
-    const hasOtherNamenode = this.world.members.some((other) => other !== member && !other.isJournalNode);
-    if (leader === undefined || !this.isWhole || !hasOtherNamenode) return;
+    if (leader === undefined || !this.isWhole || !this.isReplaceable(member)) return;
     const { process, replicator } = leader.running!;
     const { voters, context } = replicator.membership!;
     const others = voters.filter((id) => id !== member.id);
@@ -116,7 +120,7 @@ export class SimOperator {
   /** Removes the member from the group, even if other members are down. It comes back as a new member. */
   remove(member: SimMember): void {
     const leader = this.world.leader();
-    if (leader === undefined || !this.isSettled) return;
+    if (leader === undefined || !this.isSettled || !this.isReplaceable(member)) return;
     const { process, membershipManager } = leader.running!;
     process.run(() => membershipManager.remove(String(member.id), () => {}));
   }

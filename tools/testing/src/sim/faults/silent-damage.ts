@@ -34,8 +34,12 @@ function frameOffsets(disk: Disk, path: string): number[] {
   return [...readFile(disk, path).toString('latin1').matchAll(new RegExp(FRAME_MAGIC, 'g'))].map(({ index }) => index);
 }
 
+function firstIndexOf(segmentPath: string): number {
+  return Number.parseInt(segmentPath.slice(-20, -4), 16);
+}
+
 function firstIndexOfNewestSegment(disk: Disk): number {
-  return Number.parseInt(journalSegmentPaths(disk).at(-1)!.slice(-20, -4), 16);
+  return firstIndexOf(journalSegmentPaths(disk).at(-1)!);
 }
 
 /** Makes a byte of any segment of a running member unreadable. */
@@ -78,6 +82,21 @@ export function corruptNewestSegment(member: SimMember, random: Random): void {
     member.damagedPath = path;
     disk.damage(path, offsets[random.below(offsets.length)]! + random.below(FRAME_HEADER_BYTES + 24), 1);
   }
+  member.world.crash(member, 100 + random.below(3000));
+}
+
+/** Stops the member, and deletes the oldest segments of its journal. A remote store that is older than the journal is refused. */
+export function deleteOldestSegments(member: SimMember, random: Random): void {
+  if (member.world.remote !== undefined) return;
+  const { commit } = replicatorInternalsOf(member.running!.replicator).journal.hardState;
+  member.crash();
+  member.rewriteDisk((disk) => {
+    const paths = journalSegmentPaths(disk);
+    const deletable = paths.slice(1).filter((next) => firstIndexOf(next) <= commit).length;
+    for (const path of paths.slice(0, random.below(deletable + 1))) disk.removeSync(path);
+    disk.syncDirectorySync(SIM_JOURNAL_DIRECTORY);
+  });
+  member.hasLostSegments = true;
   member.world.crash(member, 100 + random.below(3000));
 }
 

@@ -1,6 +1,6 @@
 import type { Random } from '@rfs/base/env';
 import type { LogIndex, Term } from '@rfs/base/ids';
-import { type LogApplier, reportStoreBehindJournal } from '@rfs/namenode/consensus/replicator';
+import type { LogApplier } from '@rfs/namenode/consensus/replicator';
 import type { CommittedEntry, StateMachine } from '@rfs/namenode/namespace';
 import type { VerifiedStore } from '@rfs/namenode/store';
 import type { SimMember, SimWorld } from '../world/types.js';
@@ -28,7 +28,6 @@ export function createLogApplier(
     get unusable() {
       return store.damage;
     },
-    opened: (_committed, journal) => reportStoreBehindJournal(store, machine.appliedIndex, journal),
     congested: false,
     applyBatch: (entries, results) => {
       if (random.below(REOPENED_ONE_IN) === 0 && !store.engine.isSpoiled) reloadStateMachine(store, machine);

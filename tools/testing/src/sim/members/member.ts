@@ -75,6 +75,7 @@ export class SimMemberMachine implements SimMember {
   corrupted = false;
   damagedPath: string | undefined;
   hasLostWrites = false;
+  hasLostSegments = false;
   private readonly history = {
     current: EMPTY_INTEGRITY_HISTORY,
     update(changes: Partial<IntegrityHistory>) {
@@ -130,15 +131,16 @@ export class SimMemberMachine implements SimMember {
     const { running } = this;
     const isSpoiled =
       this.image.isSpoiled || running?.store.isSpoiled === true || running?.integrity.isTrusted === false;
-    return this.corrupted || this.hasLostWrites || this.hasDamagedSegment || isSpoiled;
+    return this.corrupted || this.hasLostWrites || this.hasLostSegments || this.hasDamagedSegment || isSpoiled;
   }
 
   private get hasDamagedSegment(): boolean {
     return this.damagedPath !== undefined && (this.disk.stopped || this.disk.exists(this.damagedPath));
   }
 
-  private get isOnlyNamenode(): boolean {
-    return this.world.members.every((member) => member.isJournalNode !== (member === this));
+  /** Only a fault may leave the journal without entries that the store lacks. */
+  private get mayHaveGap(): boolean {
+    return this.hasLostSegments || this.damagedPath !== undefined;
   }
 
   get isOn(): boolean {
@@ -183,6 +185,7 @@ export class SimMemberMachine implements SimMember {
     this.corrupted = false;
     this.damagedPath = undefined;
     this.hasLostWrites = false;
+    this.hasLostSegments = false;
     this.history.current = EMPTY_INTEGRITY_HISTORY;
   }
 
@@ -234,8 +237,8 @@ export class SimMemberMachine implements SimMember {
     process.setTimer(JOIN_MS, () => this.requestJoin(process));
   }
 
-  /** Asks all others where to continue a journal from which the member cannot start. Repeats this until one offers that. */
-  private continueJournal(process: SimProcess): void {
+  /** Waits, as `withJournalRepair` does, until a namenode with a trusted state leads, or a leader offers a continuation. */
+  private repairJournal(process: SimProcess): void {
     const { world, disk, random } = this;
     this.corrupted = true;
     const onOffer = (offer: JournalContinuationProto | undefined): void => {
@@ -249,6 +252,10 @@ export class SimMemberMachine implements SimMember {
     };
     const ask = (): void => {
       if (!this.corrupted) return;
+      if (world.leader()?.running?.integrity.isTrusted === true) {
+        world.scheduler.after(0, () => this.process === process && this.corrupted && world.operator.lost(this));
+        return;
+      }
       for (const to of world.members)
         world.query<JournalContinuationProto | undefined>(
           this,
@@ -477,7 +484,7 @@ export class SimMemberMachine implements SimMember {
       const core = this.running === undefined ? undefined : replicatorInternalsOf(this.running.replicator).core;
       if (core === undefined || this.running?.process !== process) return;
       const { integrity, replicator } = this.running;
-      const isJustified = world.hasSpoiledStore || (replicator.gap !== undefined && this.damagedPath !== undefined);
+      const isJustified = world.hasSpoiledStore || (replicator.gap !== undefined && this.mayHaveGap);
       assertInvariant(integrity.isTrusted || isJustified, 'false alarm', () => `${integrity.own.problem}`);
       world.raftChecker.inspect(core);
       if (core.role === 'leader') world.leases.inspect(this, core.term);
@@ -485,10 +492,8 @@ export class SimMemberMachine implements SimMember {
       const { name, message } = error as Error;
       if (error instanceof InvariantViolation) throw error;
       if (name === 'PowerLost') world.powerLost(this);
-      else if (name === 'JournalCorruption' && this.hasDamagedSegment && !this.running && this.isOnlyNamenode)
-        this.continueJournal(process);
-      else if (name === 'JournalCorruption' && (this.corrupted || (this.hasDamagedSegment && !this.running)))
-        world.operator.lost(this);
+      else if (name === 'JournalCorruption' && (this.corrupted || this.hasDamagedSegment) && !this.running)
+        this.repairJournal(process);
       else throw new InvariantViolation('exception', `${this.id}: ${(error as Error).stack ?? message}`);
     }
   }
@@ -505,9 +510,7 @@ export class SimMemberMachine implements SimMember {
     );
     const { process } = this;
     this.world.scheduler.after(0, () => {
-      if (this.process !== process) return;
-      if (error.name === 'JournalCorruption') this.world.operator.lost(this);
-      else this.world.ended(this);
+      if (this.process === process) this.world.ended(this);
     });
   }
 
@@ -551,6 +554,7 @@ export class SimMemberMachine implements SimMember {
   private keepImage({ store, machine, replicator }: VolatileMemberState): void {
     if (this.isJournalNode || this.world.remote !== undefined || replicator.loop.damage !== undefined) return;
     this.use(this.imageDirectory, store.image(), machine.appliedIndex);
+    this.hasLostSegments &&= replicator.gap !== undefined;
   }
 
   private diskOptions(): SimulatedDiskOptions {

@@ -156,6 +156,8 @@ export interface SimMember {
   damagedPath: string | undefined;
   /** A fault has taken durable writes from the journal, and the member has not recovered yet. */
   hasLostWrites: boolean;
+  /** A fault has deleted old segments of the journal, and the store may not have their entries yet. */
+  hasLostSegments: boolean;
   /** True while its journal or its store has any damage. */
   readonly isHarmed: boolean;
   readonly pace: SimDiskLatency;
