@@ -66,9 +66,7 @@ async function compare(peers: readonly BenchmarkedSystem[], client: Client): Pro
   const names = peers.map(({ name }) => name);
   const [rates, costs] = [new Comparison('files/s', names), new Comparison('CPU time per file, µs', names)];
   for (const operation of OPERATIONS) {
-    for (const peer of peers) {
-      for (let files = 0; files < Number(values['warm-up']); ) files += await client(peer, operation);
-    }
+    await warmUp(peers, operation, client);
     for (let round = 0; round < Number(values.rounds); round++) {
       for (const peer of peers) {
         const figures = await measure(peer, operation, client);
@@ -81,6 +79,14 @@ async function compare(peers: readonly BenchmarkedSystem[], client: Client): Pro
     }
   }
   process.stdout.write(rates.toMarkdown() + costs.toMarkdown());
+}
+
+/** The peers take turns here too. V8 discards compiled code in an idle process, so all must have waited equally long. */
+async function warmUp(peers: readonly BenchmarkedSystem[], operation: Operation, client: Client): Promise<void> {
+  const files = peers.map(() => 0);
+  while (Math.min(...files) < Number(values['warm-up'])) {
+    for (const [at, peer] of peers.entries()) files[at]! += await client(peer, operation);
+  }
 }
 
 async function measure(peer: BenchmarkedSystem, operation: Operation, client: Client): Promise<Round> {
