@@ -13,15 +13,14 @@ import {
 } from './members.fixture.js';
 
 const PATHS = ['/first', '/second', '/third', '/fourth', '/fifth', '/sixth'];
-/** `rfs up` starts no majority of journal nodes, so one of its namenodes becomes a journal node later. */
-const INITIAL_SIZES = { '3': '3', '2+1': '2+1', '1+2': '2+1', '2+3': '3+2' } as const;
 
 /** Starts a group, makes changes that no store has flushed, and kills all members. */
-async function crashedGroup(t: TestContext, namenodes: keyof typeof INITIAL_SIZES, ...words: string[]) {
+async function crashedGroup(t: TestContext, namenodes: '3' | '2+1' | '1+2', ...words: string[]) {
+  const size = namenodes === '3' ? '3' : '2+1';
   const group = await startCorruptibleMembers(
     t,
     '--namenodes',
-    INITIAL_SIZES[namenodes],
+    size,
     '-Drfs.namenode.store.flush-interval=1h',
     ...words,
   );
@@ -29,11 +28,10 @@ async function crashedGroup(t: TestContext, namenodes: keyof typeof INITIAL_SIZE
   // The clients' configuration may name a journal node.
   const fs = (line: string) => group.rfs(`fs -fs hdfs://${members[0].described.rpc} ${line}`);
   await group.untilHealthy();
-  if (namenodes !== INITIAL_SIZES[namenodes]) {
-    const converted = members[Number.parseInt(namenodes, 10)]!;
-    await group.rfs(`haadmin -remove ${converted.name}`);
-    await converted.becomeJournalNode();
-    await until('it has joined', async () => (await group.rfs('haadmin -status')).includes(converted.name));
+  if (namenodes === '1+2') {
+    await group.rfs(`haadmin -remove ${members[1].name}`);
+    await members[1].becomeJournalNode();
+    await until('it has joined', async () => (await group.rfs('haadmin -status')).includes(members[1].name));
     await group.untilHealthy();
   }
   for (const path of PATHS) {
@@ -69,23 +67,33 @@ test('the only namenode waits for a journal node that has its damaged entry, and
   await fs('-ls /newest');
 });
 
-for (const [size, count] of [
-  ['1+2', 1],
-  ['2+3', 2],
-] as const) {
-  test(`the namenodes of a group of ${size} continue journals whose damage hides their votes and the membership`, async (t) => {
-    const { members, untilRepaired } = await crashedGroup(t, size);
-    const namenodes = members.slice(0, count);
-    const damaged = namenodes.map(({ segments }) => segments.at(-1)!);
-    for (const path of damaged) corruptSegmentHeader(path);
-    const waiting = namenodes.map((member) => member.start());
-    await until('they wait', () => waiting.every(({ log }) => log.includes('waiting for a leader')));
-    for (const member of members.slice(count)) member.start();
-    await untilRepaired();
-    assert.ok(waiting.some(({ log }) => log.includes('continuing the damaged journal')));
-    assert.deepEqual(damaged.filter(existsSync), []);
-  });
-}
+test('the only namenode continues a journal whose damage hides its vote and the membership', async (t) => {
+  const { members, untilRepaired } = await crashedGroup(t, '1+2');
+  const [namenode, ...journalNodes] = members;
+  const damaged = namenode.segments.at(-1)!;
+  corruptSegmentHeader(damaged);
+  const waiting = namenode.start();
+  await until('it waits', () => waiting.log.includes('waiting for a leader'));
+  for (const member of journalNodes) member.start();
+  await untilRepaired();
+  assert.match(waiting.log, /continuing the damaged journal/);
+  assert.ok(!existsSync(damaged));
+});
+
+test('a namenode with the only intact store continues its damaged journal, and repairs the other', async (t) => {
+  const { members, fs, untilRepaired } = await crashedGroup(t, '2+1');
+  const [intact, other] = members;
+  for (const member of members) member.start();
+  await untilRepaired();
+  await Promise.all([intact.stop(), other.stop()]);
+  corruptSegmentHeader(intact.segments.at(-1)!);
+  corruptTextInFile(other.storeFile, rootEntryKeySuffix('fifth'));
+  const continued = intact.start();
+  other.start();
+  await untilRepaired();
+  await fs('-mkdir /newest');
+  assert.match(continued.log, /continuing the damaged journal/);
+});
 
 for (const [size, count] of [
   ['1+2', 1],

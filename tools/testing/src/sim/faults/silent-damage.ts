@@ -77,10 +77,11 @@ export function corruptNewestSegment(member: SimMember, random: Random): void {
   member.crash();
   const { disk } = member;
   const path = journalSegmentPaths(disk).at(-1)!;
-  const offsets = [0, ...frameOffsets(disk, path).slice(-RECENT_WRITES, -1)];
-  if (offsets.length > 1) {
+  const frames = frameOffsets(disk, path).slice(-RECENT_WRITES, -1);
+  if (frames.length > 0) {
+    const offset = random.below(2) === 0 ? 0 : frames[random.below(frames.length)]!;
     member.damagedPath = path;
-    disk.damage(path, offsets[random.below(offsets.length)]! + random.below(FRAME_HEADER_BYTES + 24), 1);
+    disk.damage(path, offset + random.below(FRAME_HEADER_BYTES + 24), 1);
   }
   member.world.crash(member, 100 + random.below(3000));
 }
