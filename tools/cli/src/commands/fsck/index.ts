@@ -3,6 +3,7 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import { StoreCorruption } from '@rfs/base/store';
 import { systemClock } from '@rfs/base/system';
 import { activeHttpAddress, fetchErrorToRefusal, HttpClient, parseRemoteException } from '@rfs/client/http';
+import { namenodesOf } from '@rfs/client/namenodes';
 import { clientSettings } from '@rfs/client/settings';
 import { javaClassOf } from '@rfs/protocol/exceptions';
 import type { Command, CommandContext } from '../../contract/index.js';
@@ -90,7 +91,8 @@ async function runFsck(args: readonly string[], context: CommandContext, isRepea
   });
   progress.clear();
   // A namenode that meets damage fails the check, and hands over its leadership.
-  if (!isRepeated && output.trimEnd().endsWith('FAILED') && (await hasFailedOver(url, urlOfActive, hasMetDamage))) {
+  const mayRepeat = !isRepeated && namenodesOf(authority, config).length > 1;
+  if (mayRepeat && output.trimEnd().endsWith('FAILED') && (await hasFailedOver(url, urlOfActive, hasMetDamage))) {
     terminal.err('\nAnother namenode has become active, so the check begins again.\n');
     return runFsck(args, context, true);
   }
