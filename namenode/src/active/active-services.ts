@@ -11,7 +11,7 @@ import { LogVersionUpgrader } from './log-version-upgrader.js';
 import type { Reencrypter } from './reencrypter.js';
 
 export interface ActiveServicesDeps {
-  readonly group: Pick<RaftGroup, 'leading' | 'watch' | 'members' | 'knownVersion'>;
+  readonly group: Pick<RaftGroup, 'self' | 'leader' | 'leading' | 'watch' | 'members' | 'knownVersion'>;
   readonly machine: StateMachine;
   readonly blocks: BlockManager;
   readonly proposer: Proposer;
