@@ -78,7 +78,7 @@ function checkBelongsTo(journal: StartupJournalView, machine: StateMachine, dire
   if (index === 0 || ((hasGap || journalHasEntry(journal, { index, term })) && (!ours || ours === groupId))) return;
   throw new StartRefused(
     `the store in ${directory} (cluster ${groupId}, log entry ${index} of term ${term}) does not belong to the journal beside it. ` +
-      'Empty the name directory if another namenode of the group is healthy. Otherwise use a backup: rfs restore',
+      'If another namenode of the group is healthy, move the store away. Otherwise use a backup: rfs restore',
   );
 }
 

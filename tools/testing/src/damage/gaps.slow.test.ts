@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { until } from '../cluster/index.js';
@@ -137,6 +137,35 @@ test('the only namenode rebuilds a damaged store across a gap in its journal', a
   const rebuilt = namenode.start();
   await untilRepaired();
   assert.match(rebuilt.log, /rebuilt from the journal/);
+});
+
+test("without a majority of journals, a namenode is restored with a copy of the journal node's", async (t) => {
+  const { members, rfs, fs } = await crashedGroup(t, '2+1');
+  const [namenode, , journalNode] = members;
+  const journal = join(namenode.nameDirectory, 'journal');
+  rmSync(journal, { recursive: true });
+  cpSync(join(journalNode.nameDirectory, 'journal'), journal, { recursive: true });
+  await rfs(`restore --in-place --conf ${namenode.described.dir}/conf`);
+  namenode.start();
+  await until('it serves', async () => (await namenode.caller.exists('/')) === true);
+  await fs(`-ls ${PATHS.join(' ')}`);
+});
+
+test('if all stores are damaged, one that is removed is rebuilt from the journals', async (t) => {
+  const { members, untilProblem, untilRepaired } = await crashedGroup(t, '2+1');
+  const [first, second] = members;
+  for (const member of members) member.start();
+  await untilRepaired();
+  for (const namenode of [first, second]) {
+    await namenode.stop();
+    corruptTextInFile(namenode.storeFile, rootEntryKeySuffix('fifth'));
+  }
+  for (const namenode of [first, second]) namenode.start();
+  await untilProblem(first, /No running namenode has an undisputed copy/);
+  await first.stop();
+  rmSync(first.storeDirectory, { recursive: true });
+  first.start();
+  await untilRepaired();
 });
 
 test('three namenodes whose journals are damaged in different entries lose nothing', async (t) => {

@@ -111,7 +111,7 @@ function rosterOf(journal: Journal, directory: string, checkpoint: StoredCheckpo
   if (isJournalBlank(journal) || roster === undefined) {
     if (checkpoint === undefined)
       return new StartRefused(
-        `the journal in ${directory} does not belong to a group. Run this on a former member, or use "rfs restore FILE"`,
+        `the journal in ${directory} does not belong to a group, and there is no stored namespace. Run this on a former member, or use "rfs restore FILE"`,
       );
     const lastId = journal.isNew ? checkpoint.lastMemberId + 1 : journal.owner;
     return { clusterId: checkpoint.clusterId, lastId, members: [] };
