@@ -7,7 +7,7 @@ import { clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock } from '@rfs/base/system';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { ProtocolTable, protocols, RpcServer } from '@rfs/protocol/rpc';
-import { activeHttpAddress, httpAddressesResponsiveFirst } from './addresses.js';
+import { activeHttpAddress, configuredHttpAddresses, httpAddressesResponsiveFirst } from './addresses.js';
 import { HttpClient } from './client.js';
 
 /** The port of a namenode that does not lead. */
@@ -44,6 +44,20 @@ test('a namenode that hangs does not hold up the others, and comes after them', 
     addresses.map((address) => address.port),
     [2, 1],
   );
+});
+
+test("a namenode that is named by its RPC address has that namenode's HTTP address", () => {
+  const properties = {
+    'dfs.nameservices': 'cluster',
+    'dfs.ha.namenodes.cluster': 'nn1,nn2',
+    'dfs.namenode.rpc-address.cluster.nn1': 'one:8020',
+    'dfs.namenode.rpc-address.cluster.nn2': 'two:8020',
+    'dfs.namenode.http-address.cluster.nn1': 'one:1',
+    'dfs.namenode.http-address.cluster.nn2': '0.0.0.0:2',
+  };
+  const config = loadConfig(clientOptions, { properties });
+  assert.deepEqual(configuredHttpAddresses('two:8020', config), [{ host: 'two', port: 2 }]);
+  assert.deepEqual(configuredHttpAddresses('other:8020', config), [{ host: 'other', port: 9870 }]);
 });
 
 test('the active namenode is found although the configuration does not have it', async (t) => {

@@ -103,11 +103,24 @@ export function webHdfsAddresses(authority: string, config: Config, scheme: Sche
 function httpAddressOf(at: number, authority: string, config: Config, scheme = httpSchemeOf(config)): Address {
   const option = ADDRESS_OPTIONS[scheme];
   const rpc = namenodesOf(authority, config)[at] as Address;
-  const scope = nameserviceOf(authority, config);
-  const id = scope === undefined ? undefined : config.suffixed(clientOptions.namenodeIds, scope)?.[at];
-  const scoped = scope === undefined || id === undefined ? undefined : config.suffixed(option, scope, id);
-  const { host, port } = scoped ?? config.get(option);
+  const suffixes = suffixesOf(rpc, nameserviceOf(authority, config), config);
+  const { host, port } = (suffixes && config.suffixed(option, ...suffixes)) ?? config.get(option);
   return { host: isWildcardAddress(host) ? rpc.host : host, port };
+}
+
+/** The nameservice and the id under which an RPC address is configured, in `scope` or else in any (DFSUtil.getSuffixIDs). */
+function suffixesOf(
+  { host, port }: Address,
+  scope: string | undefined,
+  config: Config,
+): [nameservice: string, id: string] | undefined {
+  for (const nameservice of scope === undefined ? (config.get(clientOptions.nameservices) ?? []) : [scope]) {
+    for (const id of config.suffixed(clientOptions.namenodeIds, nameservice) ?? []) {
+      const address = config.suffixed(clientOptions.namenodeRpcAddress, nameservice, id);
+      if (address?.host === host && address.port === port) return [nameservice, id];
+    }
+  }
+  return undefined;
 }
 
 /** The state of each namenode; undefined for one that does not respond. */
