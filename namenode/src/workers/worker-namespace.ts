@@ -10,6 +10,7 @@ import {
   type InodeTree,
   type NamespaceLimits,
   type ReadOnlyNamespace,
+  type ReleaseLogVersions,
   readLastAppliedPosition,
 } from '../namespace/index.js';
 import { FollowerStore, type StoreViews } from '../store/index.js';
@@ -26,6 +27,8 @@ export interface WorkerNamespaceDeps {
   readonly openViews: (location: string) => StoreViews;
   /** The number of directories that stay in memory. */
   readonly maxDirectories: number;
+  /** By default the running one. */
+  readonly release?: ReleaseLogVersions;
 }
 
 /** A worker's copy of the namespace, in the form in which handlers use the state machine. */
@@ -127,7 +130,7 @@ export class WorkerNamespace {
     const store = new FollowerStore(
       this.deps.openViews(location),
       index,
-      (view) => readLastAppliedPosition(view).index,
+      (view) => readLastAppliedPosition(view, this.deps.release).index,
     );
     this.followed = { location, store, namespace: new FollowerNamespace(store, this.deps.maxDirectories) };
   }

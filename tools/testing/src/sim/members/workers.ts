@@ -120,6 +120,7 @@ export class SimNamenodeWorkers {
     const worker = new TestWorker(this.hub, this.sideOf(process, thread), this.sideOf(thread, thread), {
       openViews: (location) => this.openViews(location),
       maxDirectories: CACHED_DIRECTORIES[index % CACHED_DIRECTORIES.length]!,
+      release: services.machine.release,
       config: services.clients.config,
       callQueue: services.routing.callQueue.settings,
       blockTokens: world.plan.blockTokens ? SIM_BLOCK_TOKENS : undefined,
