@@ -73,6 +73,7 @@ export class PowerCutInjector {
     const listed = await this.salvage();
     run.isAfterPowerCut = false;
     run.interrupted = undefined;
+    await run.awaitTruncate();
     if (interrupted !== undefined) {
       const { path, whole, durableBytes } = interrupted;
       const got = await this.recovered(path);

@@ -32,6 +32,8 @@ export class MixedWorkloadContext {
   isAfterPowerCut = false;
   /** The write that has failed at the power cut. */
   interrupted: InterruptedWrite | undefined;
+  /** The file whose truncate may not have completed. Until then it is read with its old length, as in HDFS. */
+  truncating: string | undefined;
 
   constructor(dfs: DfsClient, directory: string, isLong: boolean) {
     this.dfs = dfs;
@@ -73,6 +75,18 @@ export class MixedWorkloadContext {
     return this.eventually(async () => {
       const isClosed = polls++ % 30 === 0 ? await dfs.recoverLease(path) : await dfs.isFileClosed(path);
       return isClosed || this.isAfterPowerCut ? undefined : `the lease of ${path} is not recovered`;
+    });
+  }
+
+  /** Waits for the truncate of `truncating`. After a power cut it returns early, because a salvage may be needed first. */
+  async awaitTruncate(): Promise<void> {
+    const path = this.truncating;
+    if (path === undefined) return;
+    await this.eventually(async () => {
+      if (this.isAfterPowerCut) return undefined;
+      if (!(await this.dfs.isFileClosed(path))) return `${path} is still open`;
+      this.truncating = undefined;
+      return undefined;
     });
   }
 

@@ -156,9 +156,8 @@ export class WorkloadUser {
     await attempt();
     model.set(path, bytes.subarray(0, length), model.durableBytesOf(path));
     this.run.note('truncate', `${path} to ${length}`);
-    await this.run.eventually(async () =>
-      this.run.isAfterPowerCut || (await dfs.isFileClosed(path)) ? undefined : `${path} is still open`,
-    );
+    this.run.truncating = path;
+    await this.run.awaitTruncate();
   }
 
   private async concat(path: string): Promise<void> {
