@@ -22,9 +22,9 @@ import type { MemoryUsage } from './probe.js';
  * their threads before and after one more batch. The snapshots come last, because they allocate native memory themselves.
  */
 const { values } = parseArgs({
-  options: { batches: { type: 'string', default: '6' }, sessions: { type: 'string', default: '300' } },
+  options: { minutes: { type: 'string', default: '12' }, sessions: { type: 'string', default: '300' } },
 });
-const [batches, sessions] = [Number(values.batches), Number(values.sessions)];
+const [minutes, sessions] = [Number(values.minutes), Number(values.sessions)];
 /** Time for the deletion of replicas, and for the expiry of idle connections and cached files. */
 const SETTLE_MS = 20_000;
 const SETTINGS = [
@@ -83,13 +83,13 @@ await withScratchDirectory('leaks', async (scratch) => {
       datanode: cluster.datanodes[0]!.pid,
       'S3 gateway': cluster.s3!.pid,
     });
-    const work = async (batch: number): Promise<void> => {
-      await runBatch(access, batch, sessions);
+    let batch = 0;
+    const work = async (): Promise<void> => {
+      await runBatch(access, ++batch, sessions);
       await sleep(SETTLE_MS);
-      process.stderr.write(`batch ${batch} of ${batches + 1} after ${Math.round(process.uptime())} s\n`);
     };
     await printUsage(daemons, work);
-    await printObjectGrowth(daemons, join(scratch, 'heap'), () => work(batches + 1));
+    await printObjectGrowth(daemons, join(scratch, 'heap'), work);
   } finally {
     await stop();
   }
@@ -101,25 +101,32 @@ function rfs(command: string): Promise<string> {
 
 type Daemons = readonly (readonly [name: string, pid: number])[];
 
-async function printUsage(daemons: Daemons, work: (batch: number) => Promise<void>): Promise<void> {
-  const rows = new Map<string, string[]>();
-  const add = (row: string, cell: string) => rows.set(row, [...(rows.get(row) ?? [row]), cell]);
-  for (let batch = 1; batch <= batches; batch++) {
-    await work(batch);
+/** Prints a table of evenly spaced batches. The figures of every batch go to standard error, as progress. */
+async function printUsage(daemons: Daemons, work: () => Promise<void>): Promise<void> {
+  const batches: Record<string, string>[] = [];
+  while (process.uptime() < minutes * 60) {
+    await work();
     // The first collection only schedules the release of buffers.
     await measureThreads();
     const threads = await measureThreads();
-    if (batch % Math.ceil(batches / COLUMNS) !== 0) continue;
-    add('MiB after batch', String(batch));
+    const figures: Record<string, string> = {
+      'MiB after minute': (process.uptime() / 60).toFixed(0),
+      sessions: String((batches.length + 1) * sessions),
+    };
     for (const [name, pid] of daemons) {
-      const total = (field: keyof MemoryUsage): number =>
-        threads.reduce((sum, { usage }) => sum + (usage?.pid === pid ? usage[field] : 0), 0) / MIB;
-      add(`${name}: heap`, total('heapBytes').toFixed(1));
-      add(`${name}: malloc, in use`, total('mallocBytes').toFixed(1));
-      add(`${name}: resident`, anonymousMemoryMb(pid).toFixed(0));
+      const total = (field: keyof MemoryUsage): string =>
+        (threads.reduce((sum, { usage }) => sum + (usage?.pid === pid ? usage[field] : 0), 0) / MIB).toFixed(1);
+      figures[`${name}: heap`] = total('heapBytes');
+      figures[`${name}: malloc, in use`] = total('mallocBytes');
+      figures[`${name}: ... for buffers`] = total('bufferBytes');
+      figures[`${name}: resident`] = anonymousMemoryMb(pid).toFixed(0);
     }
+    batches.push(figures);
+    process.stderr.write(`${JSON.stringify(figures)}\n`);
   }
-  process.stdout.write(markdownTable([...rows.values()]));
+  const shown = batches.filter((_, at) => (batches.length - 1 - at) % Math.ceil(batches.length / COLUMNS) === 0);
+  const rows = Object.keys(batches[0]!).map((row) => [row, ...shown.map((figures) => figures[row]!)]);
+  process.stdout.write(markdownTable(rows));
 }
 
 async function printObjectGrowth(daemons: Daemons, snapshotPath: string, work: () => Promise<void>): Promise<void> {

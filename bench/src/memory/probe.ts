@@ -14,6 +14,8 @@ export interface MemoryUsage {
   readonly heapBytes: number;
   /** The bytes that the whole process has allocated with malloc and not freed. Only the main thread reports them. */
   readonly mallocBytes: number;
+  /** The part of those that the thread's array buffers occupy. */
+  readonly bufferBytes: number;
 }
 
 const mallinfo2 = koffi.load('libc.so.6').func('mallinfo2', koffi.struct({ fields: koffi.array('size_t', 10) }), []);
@@ -31,6 +33,7 @@ createInterface({ input: socket }).on('line', (snapshotPath) => {
       .filter(({ space_name }) => !space_name.startsWith('code'))
       .reduce((sum, { space_used_size }) => sum + space_used_size, 0),
     mallocBytes: isMainThread ? Number(fields[HBLKHD]) + Number(fields[UORDBLKS]) : 0,
+    bufferBytes: process.memoryUsage().arrayBuffers,
   };
   socket.write(`${JSON.stringify(usage)}\n`);
 });
