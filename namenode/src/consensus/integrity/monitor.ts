@@ -160,6 +160,11 @@ export class IntegrityMonitor {
     return id === this.deps.group.self ? this.own : this.reports.present.find(({ from }) => from === id)?.integrity;
   }
 
+  /** Whether the newest report of another member says that it is in its startup safe mode. */
+  isStarting(peer: PeerId): boolean {
+    return this.reports.newest.get(peer)?.isStarting === true;
+  }
+
   onReport(report: IntegrityReportProto): void {
     const { comparison } = this;
     const { replicator, group, history } = this.deps;

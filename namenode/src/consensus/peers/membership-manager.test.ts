@@ -19,22 +19,25 @@ class ManagedGroup {
   readonly view: RaftGroupView;
   /** While true, a new leader responds that it is not active yet. */
   isSuccessorApplying = false;
+  /** The members that are in their startup safe mode. */
+  readonly starting = new Set<number>();
 
   constructor(voters: readonly number[] = VOTERS, isJournalNode = false) {
     this.group = new SimulatedRaftGroup(voters);
     this.group.run(2000);
     const bench = this.group.leader!;
     this.view = new RaftGroupView(bench.replicator);
-    this.membershipManager = new MembershipManager(
-      bench.replicator,
-      this.view,
-      () => 'CID-test',
-      { known: VERSION, valid: VERSION },
-      bench.clock,
-      silentLogger,
+    this.membershipManager = new MembershipManager({
+      replicator: bench.replicator,
+      group: this.view,
+      clusterId: () => 'CID-test',
+      versions: { known: VERSION, valid: VERSION },
+      clock: bench.clock,
+      log: silentLogger,
       isJournalNode,
-      ({ id }, done) => done(this.group.leader?.replicator.self === id && !this.isSuccessorApplying),
-    );
+      probeActive: ({ id }, done) => done(this.group.leader?.replicator.self === id && !this.isSuccessorApplying),
+      isStarting: (peer) => this.starting.has(peer),
+    });
   }
 
   get leaderId(): number {
@@ -261,7 +264,7 @@ test('a namenode in its startup safe mode is the successor only if there is no o
   ] as const) {
     const managed = new ManagedGroup();
     const { followerIds } = managed;
-    for (const at of starting) managed.membershipManager.setStarting(followerIds[at]!, true);
+    for (const at of starting) managed.starting.add(followerIds[at]!);
     managed.membershipManager.transfer('', (refusal) => assert.equal(refusal, undefined));
     managed.group.run(1000);
     assert.equal(managed.view.leader?.id, followerIds[successor]);

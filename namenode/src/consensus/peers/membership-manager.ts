@@ -45,20 +45,28 @@ export interface AdmittedMember {
   readonly membership: Membership;
 }
 
+interface MembershipManagerDeps {
+  readonly replicator: RaftReplicator;
+  readonly group: RaftGroupView;
+  readonly clusterId: () => string;
+  readonly versions: MemberLogVersions;
+  readonly clock: Clock;
+  readonly log: Logger;
+  readonly isJournalNode: boolean;
+  readonly probeActive: ActiveLeaderProbe;
+  /** Whether another member is in its startup safe mode, in which it would accept no changes as the leader. */
+  readonly isStarting: (peer: PeerId) => boolean;
+}
+
 /**
  * Manages the group's membership on the leader: admits nodes as learners, promotes learners that have caught up,
  * removes members, and transfers leadership. Only one change runs at a time; concurrent callers get a
  * RetriableException.
  */
 export class MembershipManager {
+  private readonly deps: MembershipManagerDeps;
   private readonly replicator: RaftReplicator;
   private readonly group: RaftGroupView;
-  private readonly clusterId: () => string;
-  private readonly versions: MemberLogVersions;
-  private readonly clock: Clock;
-  private readonly log: Logger;
-  private readonly isJournalNode: boolean;
-  private readonly probeActive: ActiveLeaderProbe;
   private readonly checks: PeriodicTask;
   private pauseMs = FIRST_CHECK_MS;
   /** The checks since the last change in the group. */
@@ -69,29 +77,13 @@ export class MembershipManager {
   private changing = false;
   /** The target of the transfer that this leader started because it should step down. */
   private transferTarget = NO_PEER;
-  /** The other namenodes that are in their startup safe mode. */
-  private readonly startingPeers = new Set<PeerId>();
 
-  constructor(
-    replicator: RaftReplicator,
-    group: RaftGroupView,
-    clusterId: () => string,
-    versions: MemberLogVersions,
-    clock: Clock,
-    log: Logger,
-    isJournalNode: boolean,
-    probeActive: ActiveLeaderProbe,
-  ) {
-    this.replicator = replicator;
-    this.group = group;
-    this.clusterId = clusterId;
-    this.versions = versions;
-    this.clock = clock;
-    this.log = log;
-    this.isJournalNode = isJournalNode;
-    this.probeActive = probeActive;
+  constructor(deps: MembershipManagerDeps) {
+    this.deps = deps;
+    this.replicator = deps.replicator;
+    this.group = deps.group;
     this.checks = new PeriodicTask(
-      clock,
+      deps.clock,
       () => this.pauseMs,
       () => this.check(),
     );
@@ -131,7 +123,7 @@ export class MembershipManager {
       done(isCertain ? failure('AccessControlException', `Member ${node.id} was removed from the group`) : notNow());
       return;
     }
-    const tooOld = checkLogVersionSupported(node.name, knownVersion, this.versions);
+    const tooOld = checkLogVersionSupported(node.name, knownVersion, this.deps.versions);
     if (tooOld !== undefined) {
       done(tooOld);
       return;
@@ -157,13 +149,13 @@ export class MembershipManager {
     const members = [...roster.members.filter((member) => stays(member.id)), { ...node, id, replaces }];
     const voters = membership.voters.filter(stays);
     const learners = [...membership.learners.filter(stays), id];
-    this.log.info('a node joins the group', {
+    this.deps.log.info('a node joins the group', {
       id,
       name: node.name,
       rpc: node.rpc,
       replaces: replaced.map((m) => m.id),
     });
-    this.change(voters, learners, { ...roster, clusterId: this.clusterId(), lastId: id, members }, (refusal) => {
+    this.change(voters, learners, { ...roster, clusterId: this.deps.clusterId(), lastId: id, members }, (refusal) => {
       done(refusal ?? this.admitted(id));
     });
   }
@@ -183,7 +175,7 @@ export class MembershipManager {
     }
     const stays = (peer: PeerId): boolean => peer !== member.id;
     const members = roster.members.filter(({ id }) => stays(id));
-    this.log.info('a member leaves the group', { id: member.id, name: member.name });
+    this.deps.log.info('a member leaves the group', { id: member.id, name: member.name });
     this.change(membership.voters.filter(stays), membership.learners.filter(stays), { ...roster, members }, done);
   }
 
@@ -194,24 +186,18 @@ export class MembershipManager {
     else this.remove(name, done);
   }
 
-  /** Records whether another member is in its startup safe mode, in which it would accept no changes as the leader. */
-  setStarting(peer: PeerId, isStarting: boolean): void {
-    if (isStarting && this.group.members.some(({ id }) => id === peer)) this.startingPeers.add(peer);
-    else this.startingPeers.delete(peer);
-  }
-
   /** Transfers leadership to a member, by default to the best successor. Calls `done` once the target is active. */
   transfer(nameOrId: string, done: Done): void {
     const target = nameOrId === '' ? this.successor() : this.find(nameOrId);
     if (target === undefined) done(nameOrId === '' ? noOtherCandidate() : unknown(nameOrId));
     else if (target.id === this.group.self) done(undefined);
-    else this.transferWhenCaughtUp(target, this.clock.monotonicMs() + TARGET_CATCH_UP_MS, done);
+    else this.transferWhenCaughtUp(target, this.deps.clock.monotonicMs() + TARGET_CATCH_UP_MS, done);
   }
 
   private transferWhenCaughtUp(target: RaftMemberInfo, deadlineMs: number, done: Done): void {
     const progress = this.replicator.progressOf(target.id);
-    if (progress?.reachable === true && !progress.isCaughtUp && this.clock.monotonicMs() < deadlineMs) {
-      this.clock.setTimer(FIRST_CHECK_MS, () => this.transferWhenCaughtUp(target, deadlineMs, done));
+    if (progress?.reachable === true && !progress.isCaughtUp && this.deps.clock.monotonicMs() < deadlineMs) {
+      this.deps.clock.setTimer(FIRST_CHECK_MS, () => this.transferWhenCaughtUp(target, deadlineMs, done));
       return;
     }
     const refusal = this.changing || !this.leadsOthers() ? notNow() : checkLeadershipTransfer(this.replicator, target);
@@ -222,16 +208,16 @@ export class MembershipManager {
 
   /** An elected member is active once it has applied the first entry of its term, which Raft's messages do not show. */
   private awaitActive(target: RaftMemberInfo, done: Done): void {
-    const deadlineMs = this.clock.monotonicMs() + LEADERSHIP_TRANSFER_MS;
+    const deadlineMs = this.deps.clock.monotonicMs() + LEADERSHIP_TRANSFER_MS;
     let checkCount = 0;
     const checked = (isActive: boolean): void => {
       if (isActive) done(undefined);
-      else if (this.clock.monotonicMs() >= deadlineMs)
+      else if (this.deps.clock.monotonicMs() >= deadlineMs)
         done(failure('ServiceFailedException', `${target.name} did not take over in time`));
-      else this.clock.setTimer(backoffDelayMs(TRANSFER_CHECKS, ++checkCount), check);
+      else this.deps.clock.setTimer(backoffDelayMs(TRANSFER_CHECKS, ++checkCount), check);
     };
     const check = (): void =>
-      this.group.leader?.id === target.id ? this.probeActive(target, checked) : checked(false);
+      this.group.leader?.id === target.id ? this.deps.probeActive(target, checked) : checked(false);
     check();
   }
 
@@ -239,7 +225,7 @@ export class MembershipManager {
   private successor(): RaftMemberInfo | undefined {
     const { replicator, group } = this;
     const matchOf = ({ id }: RaftMemberInfo): number => replicator.progressOf(id)?.match ?? 0;
-    const isStarting = ({ id }: RaftMemberInfo): number => Number(this.startingPeers.has(id));
+    const isStarting = ({ id }: RaftMemberInfo): number => Number(this.deps.isStarting(id));
     return group.members
       .filter(({ id }) => id !== group.self && replicator.membership?.voters.includes(id))
       .filter((member) => matchOf(member) > 0 && checkLeadershipTransfer(replicator, member) === undefined)
@@ -277,7 +263,9 @@ export class MembershipManager {
    */
   private shouldStepDown(): boolean {
     const { spaceGuard, disks, isWithdrawn } = this.replicator;
-    return this.isJournalNode || isWithdrawn || spaceGuard.isFull || spaceGuard.wantsHandover || disks.shouldStepDown;
+    return (
+      this.deps.isJournalNode || isWithdrawn || spaceGuard.isFull || spaceGuard.wantsHandover || disks.shouldStepDown
+    );
   }
 
   private leadsOthers(): boolean {
@@ -313,7 +301,7 @@ export class MembershipManager {
       return;
     this.transferTarget = transferTarget.id;
     const { stalledMs } = this.replicator.disks;
-    this.log.info('this node should not be the leader; transferring leadership', {
+    this.deps.log.info('this node should not be the leader; transferring leadership', {
       to: transferTarget.name,
       diskStalledMs: stalledMs,
     });
@@ -339,7 +327,7 @@ export class MembershipManager {
     }
     const learners = membership.learners.filter((id) => !ready.includes(id));
     this.change([...membership.voters, ...ready], learners, this.group.roster, (refusal) => {
-      if (refusal === undefined) this.log.info('members have caught up and can vote now', { ids: ready });
+      if (refusal === undefined) this.deps.log.info('members have caught up and can vote now', { ids: ready });
     });
   }
 
@@ -358,7 +346,7 @@ export class MembershipManager {
     const stays = (id: PeerId): boolean => id !== dead.id && id !== voter.id;
     const members = [...roster.members.filter(({ id }) => stays(id)), voter];
     this.change([...voters.filter(stays), voter.id], learners.filter(stays), { ...roster, members }, (refusal) => {
-      if (refusal === undefined) this.log.info('a spare has replaced a member', { spare: voter.name, replaces });
+      if (refusal === undefined) this.deps.log.info('a spare has replaced a member', { spare: voter.name, replaces });
     });
   }
 
@@ -380,7 +368,7 @@ export class MembershipManager {
     this.change(
       membership.voters,
       membership.learners,
-      { ...roster, clusterId: this.clusterId(), lastId, members },
+      { ...roster, clusterId: this.deps.clusterId(), lastId, members },
       (refusal) => done(refusal ?? this.admitted(node.id)),
     );
   }

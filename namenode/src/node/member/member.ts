@@ -159,7 +159,6 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
   });
   const onReport = (report: IntegrityReportProto): void => {
     if (report.from === replicator.leader) scans.adoptParityScan(report.parityScan);
-    membershipManager.setStarting(report.from, report.isStarting === true);
     integrity.onReport(report);
   };
   const source =
@@ -176,7 +175,7 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
       isTrusted: () => integrity.isTrusted,
       onDamage: (damage) => state?.store.report(damage),
     });
-  const membershipManager = new MembershipManager(
+  const membershipManager = new MembershipManager({
     replicator,
     group,
     clusterId,
@@ -184,8 +183,9 @@ export function assembleMember(deps: MemberDeps): AssembledMember {
     clock,
     log,
     isJournalNode,
-    deps.probeActive,
-  );
+    probeActive: deps.probeActive,
+    isStarting: (peer) => integrity.isStarting(peer),
+  });
   const close = (done: () => void): void => {
     scans.save();
     integrity.close();
