@@ -85,7 +85,7 @@ function simulateAll(): void {
     ...(racks !== undefined && { racks: Number(racks) }),
     ...(workers !== undefined && { workers: Number(workers) }),
     ...(nameservices !== undefined && { nameservices: Number(nameservices) }),
-    ...(namenodes !== undefined && { voters: 2 * Number(namenodes) + 1, journalNodes: Number(namenodes) + 1 }),
+    ...(namenodes !== undefined && { namenodes: Number(namenodes) }),
     ...(values.upgrades && { upgrades: true }),
     ...(values.groups && { groups: true }),
     ...(values.ring && { ring: true }),

@@ -14,6 +14,8 @@ export interface SimOptions {
   readonly voters?: number;
   /** How many of the voters are journal nodes. */
   readonly journalNodes?: number;
+  /** In place of those two: the group has so many namenodes, and one more journal node. */
+  readonly namenodes?: number;
   /** The cluster begins with one namenode, and the others join later. */
   readonly beginsAlone?: boolean;
   /** If true, whole disks may be lost and journals damaged, on one machine at a time. */

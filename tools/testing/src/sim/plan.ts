@@ -19,10 +19,13 @@ export function drawSimPlan(options: SimOptions) {
   const random = seededRandom(options.seed);
   const one = <const T>(name: string, ...choices: T[]): T => pick(random.fork(name), choices);
   const oneIn = (name: string, count: number): boolean => random.fork(name).below(count) === 0;
-  const { groups = false, policies = false, remote = false } = options;
+  const { groups = false, policies = false, remote = false, namenodes } = options;
   const isFederated = (options.nameservices ?? 1) > 1;
-  const voters = options.voters ?? (isFederated ? 3 : one('voters', 1, 3, 3, 3, 3, 5));
-  const journalNodes = options.journalNodes ?? random.fork('journal nodes').below((voters + 1) / 2);
+  const drawnVoters = options.voters ?? (isFederated ? 3 : one('voters', 1, 3, 3, 3, 3, 5));
+  const [voters, journalNodes] =
+    namenodes === undefined
+      ? [drawnVoters, options.journalNodes ?? random.fork('journal nodes').below((drawnVoters + 1) / 2)]
+      : [2 * namenodes + 1, namenodes + 1];
   const losesDisks = options.losesDisks ?? (voters > 1 && oneIn('loses disks', 2));
   const datanodes =
     options.datanodes ?? (groups ? one('datanodes', 5, 6, 7, 8, 12) : one('datanodes', 0, 0, 3, 3, 4, 5, 6, 7, 12));

@@ -71,16 +71,12 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
       assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --remote`);
     });
 
-    test(`seed ${seed} with a majority of journal nodes`, () => {
-      const namenodes = 1 + (seed % 2);
-      const { violation } = runClusterSimulation({
-        seed,
-        events: EVENTS,
-        voters: 2 * namenodes + 1,
-        journalNodes: namenodes + 1,
+    for (const namenodes of [1, 2]) {
+      test(`seed ${seed} with a majority of ${namenodes + 1} journal nodes`, () => {
+        const { violation } = runClusterSimulation({ seed, events: EVENTS, namenodes });
+        assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --namenodes ${namenodes}`);
       });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --namenodes ${namenodes}`);
-    });
+    }
 
     test(`seed ${seed} with an upgrade`, () => {
       const { violation } = runClusterSimulation({ seed, events: EVENTS, upgrades: true });
