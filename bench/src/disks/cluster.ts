@@ -1,7 +1,8 @@
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type BenchmarkedSystemName, freePort, hadoopClassPath, rfsCommand, sleep } from '../peers/index.js';
+import { findFreePort } from '@rfs/base/network';
+import { type BenchmarkedSystemName, hadoopClassPath, rfsCommand, sleep } from '../peers/index.js';
 import { writeNameDirectory } from '../scale/index.js';
 import type { EmulatedDisk } from './emulated-disk.js';
 import { ChildRequestFailed, hasExited, type Testbed, waitForExit } from './testbed.js';
@@ -65,7 +66,7 @@ export class DiskBenchCluster {
     disks: readonly EmulatedDisk[],
     files = 0,
   ): Promise<DiskBenchCluster> {
-    const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
+    const address = async (): Promise<string> => `127.0.0.1:${await findFreePort()}`;
     const nameDirectory = join(testbed.directory, 'name');
     const settings = {
       ...COMMON,

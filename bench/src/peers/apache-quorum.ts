@@ -2,11 +2,12 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { findFreePort } from '@rfs/base/network';
 import { HARequestSource } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
 import { hadoopClassPath } from './apache.js';
-import { freePort, runProgram, sleep, waitForPort } from './processes.js';
+import { runProgram, sleep, waitForPort } from './processes.js';
 import type { QuorumCluster, QuorumDaemon } from './quorum.js';
 
 const NAMENODE = 'org.apache.hadoop.hdfs.server.namenode.NameNode';
@@ -28,7 +29,7 @@ export async function startApacheQuorum(
   directory: string,
   settings: Readonly<Record<string, string>> = {},
 ): Promise<QuorumCluster> {
-  const address = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
+  const address = async (): Promise<string> => `127.0.0.1:${await findFreePort()}`;
   const journals = await Promise.all(Array.from({ length: JOURNAL_NODES }, address));
   const [rpc, http] = [await address(), await address()];
   const common = {

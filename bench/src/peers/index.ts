@@ -22,7 +22,6 @@ export {
   cpuMs,
   cpuSecondsByThread,
   exitedChildrenCpuMs,
-  freePort,
   peakMemoryMb,
   pinToCores,
   pinToLoadCore,

@@ -2,9 +2,10 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, openSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { findFreePort } from '@rfs/base/network';
 import { readMetrics } from './metrics.js';
 import { SERVER_CORE } from './peer.js';
-import { freePort, sleep, waitForPort } from './processes.js';
+import { sleep, waitForPort } from './processes.js';
 import { daemonNodeJsFlags, RFS_PROGRAM_PATH } from './rfs.js';
 
 /** One rfs namenode that the benchmark itself kills and restarts. */
@@ -40,10 +41,7 @@ export class NamenodeProcess {
     nameDirectory?: string,
   ): Promise<NamenodeProcess> {
     const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-namenode-'));
-    const rpc = await freePort();
-    let http = await freePort();
-    // The port after the one for RPC is for other members of the group.
-    while (http === rpc + 1) http = await freePort();
+    const [rpc, http] = [await findFreePort(), await findFreePort()];
     const all = {
       ...properties,
       'rfs.namenode.format.wait': '0',

@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from 'node:child_process';
 import { opendirSync, openSync, readFileSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import process from 'node:process';
 import { LOAD_GENERATOR_CORE } from './peer.js';
 
@@ -87,16 +87,6 @@ export async function endProcess(pid: number, timeoutMs = 5000): Promise<void> {
 
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
-}
-
-/** A port on which nothing listens at the moment. */
-export function freePort(): Promise<number> {
-  return new Promise((resolve) => {
-    const server = createServer().listen(0, '127.0.0.1', () => {
-      const { port } = server.address() as { port: number };
-      server.close(() => resolve(port));
-    });
-  });
 }
 
 /** Returns false when there is no such process. */

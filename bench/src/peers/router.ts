@@ -3,9 +3,10 @@ import { mkdirSync, openSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
+import { findFreePort } from '@rfs/base/network';
 import { hadoopClassPath } from './apache.js';
 import type { BenchmarkedSystem } from './peer.js';
-import { endProcess, freePort, runProgram, sleep, waitForPort } from './processes.js';
+import { endProcess, runProgram, sleep, waitForPort } from './processes.js';
 import type { QuorumDaemon } from './quorum.js';
 
 /** Writes the settings of a Router. */
@@ -22,7 +23,7 @@ export async function startApacheRouter(
   mounts: readonly [string, string],
 ): Promise<QuorumDaemon & { readonly classes: string; stop(): Promise<void> }> {
   mkdirSync(join(directory, 'webapps/router'), { recursive: true });
-  const ports = [await freePort(), await freePort(), await freePort()].map(String);
+  const ports = [await findFreePort(), await findFreePort(), await findFreePort()].map(String);
   const described = clusters.map(({ rpc, http }) => JSON.stringify({ namenodes: [{ id: 'nn', rpc, http }] }));
   await runProgram('python3', [SETTINGS, directory, ...described, ...ports]);
   const classes = `${await hadoopClassPath(directory)}:${JARS}`;

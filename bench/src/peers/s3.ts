@@ -2,8 +2,9 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, openSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
+import { findFreePort } from '@rfs/base/network';
 import { SERVER_CORE } from './peer.js';
-import { endProcess, freePort, waitForPort } from './processes.js';
+import { endProcess, waitForPort } from './processes.js';
 import { rfsUp } from './rfs.js';
 
 /** An S3 server with one replica, whose processes all run on the core for servers. */
@@ -31,12 +32,12 @@ export async function startSeaweed(directory: string, program: string): Promise<
   mkdirSync(directory, { recursive: true });
   writeFileSync(users, JSON.stringify({ identities: [{ name: 'bench', credentials: [key], actions: ['Admin'] }] }));
   const args = ['server', `-dir=${directory}`, '-ip=127.0.0.1', '-s3', `-s3.config=${users}`, '-s3.port.iceberg=0'];
-  const port = await freePort();
+  const port = await findFreePort();
   args.push('-volume.max=100', '-master.volumeSizeLimitMB=1024', `-s3.port=${port}`);
-  const filerPort = await freePort();
+  const filerPort = await findFreePort();
   args.push(`-filer.port=${filerPort}`);
-  for (const name of ['master.port', 'volume.port']) args.push(`-${name}=${await freePort()}`);
-  for (const name of ['master', 'volume', 'filer', 's3']) args.push(`-${name}.port.grpc=${await freePort()}`);
+  for (const name of ['master.port', 'volume.port']) args.push(`-${name}=${await findFreePort()}`);
+  for (const name of ['master', 'volume', 'filer', 's3']) args.push(`-${name}.port.grpc=${await findFreePort()}`);
   const log = openSync(join(directory, 'log'), 'a');
   const child = spawn('taskset', ['-c', String(SERVER_CORE), program, ...args], { stdio: ['ignore', log, log] });
   process.once('exit', () => child.kill('SIGKILL'));

@@ -1,9 +1,9 @@
 #!/bin/bash
 # free-port.sh: prints a free port of 127.0.0.1. The next port is free too, for the members of a namenode's group.
-# All callers share one counter, and the range is below those of MiniDFSCluster.java, `rfs up` and the kernel. So nothing
+# All callers share one counter, and the range is below those of `rfs up` and the kernel. So nothing
 # takes the ports before the daemon listens, or while it is down.
 set -euo pipefail
-first=10300; count=2700
+first=10300; count=9700
 cache=${RFS_COMPAT_CACHE:-$HOME/.cache/rfs-compat}
 mkdir -p "$cache"
 exec 9<> "$cache/last-port"

@@ -3,6 +3,7 @@ export { destroyOnDeadPeer } from './dead-peers.js';
 export { httpRequest, httpsAgent } from './http.js';
 export { LISTEN_BACKLOG, type ListeningPort, type ListenOptions, listenOn } from './listen.js';
 export { type AcceptedConnection, type Network, systemNetwork } from './network.js';
+export { findFreePort, PortFinder } from './ports.js';
 export { ReachabilityLog } from './reachability.js';
 export { resolveUncached, reverseLookup } from './resolver.js';
 export {

@@ -6,6 +6,7 @@ import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
 import { type TestContext, test } from 'node:test';
+import { findFreePort } from '@rfs/base/network';
 import { killHard, ProcessCluster, runRfsInProcess, STABLE_LEADER_ARGS, until } from '@rfs/testing/cluster';
 
 const ROOT = userInfo().username;
@@ -48,11 +49,10 @@ class Site {
     renameSync(join(this.directory, 'new'), join(this.directory, name));
   }
 
-  /** Resolves to its port. */
-  async startAdmin(port = '0'): Promise<string> {
-    const admin = spawn(process.execPath, [join(import.meta.dirname, 'admin/main.js'), this.directory, port]);
+  async startAdmin(port: number): Promise<void> {
+    const admin = spawn(process.execPath, [join(import.meta.dirname, 'admin/main.js'), this.directory, `${port}`]);
     this.admin = admin;
-    return String(await once(admin.stdout, 'data')).trim();
+    await once(admin.stdout, 'data');
   }
 
   async killAdmin(): Promise<void> {
@@ -114,7 +114,8 @@ const BOB_DENIED = '200,403,200,403';
 test('nobody gains a right while Ranger Admin returns garbage, is killed, and the leader is too', async (context) => {
   const site = new Site(context);
   site.put('login', 'hdfs:secret');
-  const port = await site.startAdmin();
+  const port = await findFreePort();
+  await site.startAdmin(port);
   await site.start(
     ['--namenodes', '3', ...STABLE_LEADER_ARGS],
     [

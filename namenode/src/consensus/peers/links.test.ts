@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
+import { findFreePort } from '@rfs/base/network';
 import { seededRandom, systemClock } from '@rfs/base/system';
 import { ClusterSecret, ProtocolTable, RpcClientIdentity, RpcServer } from '@rfs/protocol/rpc';
 import type { RaftMessage } from '../raft/index.js';
@@ -182,11 +183,11 @@ test('a member of another cluster is refused, and both log it', async (t) => {
 });
 
 test('a member that was unreachable is connected again', async (t) => {
-  const first = await PeerServer.open(t, 'CID-a');
-  const links = linksTo(t, first.server.port);
+  const port = await findFreePort();
+  const first = await PeerServer.open(t, 'CID-a', port);
+  const links = linksTo(t, port);
   links.send([heartbeat(1)]);
   await first.has(1);
-  const { port } = first.server;
   await new Promise<void>((done) => first.server.close(done));
   const second = await PeerServer.open(t, 'CID-a', port);
   const repeating = setInterval(() => links.send([heartbeat(2)]), 20);

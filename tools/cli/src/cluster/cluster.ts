@@ -3,7 +3,7 @@ import type { Agent } from 'node:http';
 import { join } from 'node:path';
 import { type DirectoryLock, lockDirectory, writeDurableFile, writePrivateFile } from '@rfs/base/disk';
 import type { Clock, Random, Timer } from '@rfs/base/env';
-import { httpsAgent } from '@rfs/base/network';
+import { httpsAgent, PortFinder } from '@rfs/base/network';
 import { type CertificateWatcher, clusterCertificate } from '@rfs/base/tls';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { withoutDaemonSecrets, writeConfigDirectory } from './conf-files.js';
@@ -19,7 +19,6 @@ import {
   planLocalCluster,
   type RaftGroupPorts,
 } from './plan.js';
-import { PortFinder } from './ports.js';
 import {
   fetchNamenodeRoles,
   type NamenodeHttpPort,

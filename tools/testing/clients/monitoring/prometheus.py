@@ -2,7 +2,6 @@
 import http.client
 import json
 import re
-import socket
 import subprocess
 import sys
 import time
@@ -20,9 +19,7 @@ class Prometheus:
     """The alerts do not wait before they fire. A namenode counts as behind after 100 changes, not after 100,000."""
 
     def __init__(self, project, work, cluster):
-        with socket.socket() as free:
-            free.bind(("127.0.0.1", 0))
-            self.address = f"127.0.0.1:{free.getsockname()[1]}"
+        self.address = f"127.0.0.1:{int(subprocess.check_output(project / 'tools/testing/compat/free-port.sh'))}"
         alerts = (project / "docker/prometheus/alerts.yml").read_text()
         alerts = re.sub(r"^ +for: .*\n", "", alerts, flags=re.M).replace("> 100000\n", "> 100\n")
         (work / "alerts.yml").write_text(re.sub(r"\[\d+[mh]\]", "[5s]", alerts))

@@ -3,6 +3,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { findFreePort } from '@rfs/base/network';
 import { DaemonProcess, NamenodeProcess, runRfsInProcess, until } from '../cluster/index.js';
 
 const SETTINGS = [
@@ -16,7 +17,8 @@ const PORTS = ['--address', '--ipc-address', '--http-address'].flatMap((flag) =>
 test('a namenode starts from its saved block map without a full replica list, but not from an outdated map', async () => {
   const root = mkdtempSync(join(tmpdir(), 'rfs-planned-'));
   const [local, file] = [join(root, 'local'), join(root, 'name', 'block-map')];
-  const start = (address: string) =>
+  const address = `127.0.0.1:${await findFreePort()}`;
+  const start = () =>
     new NamenodeProcess([
       '--name-dir',
       join(root, 'name'),
@@ -26,8 +28,8 @@ test('a namenode starts from its saved block map without a full replica list, bu
       '127.0.0.1:0',
       ...SETTINGS,
     ]);
-  let namenode = start('127.0.0.1:0');
-  const address = await namenode.rpc();
+  let namenode = start();
+  await namenode.rpc();
   const fs = ['-D', `fs.defaultFS=hdfs://${address}`, ...SETTINGS];
   const datanode = new DaemonProcess('datanode', ['--data-dir', join(root, 'data'), ...PORTS, ...fs]);
   const listed = () => Array.from(datanode.log.matchAll(/"listedReplicas":(\d+)/g), (match) => Number(match[1]));
@@ -42,7 +44,7 @@ test('a namenode starts from its saved block map without a full replica list, bu
     assert.match(namenode.log, /saved the block map/);
     meanwhile();
     const before = listed().length;
-    namenode = start(address);
+    namenode = start();
     await namenode.rpc();
     await until('the datanode has reported', () => listed().length > before);
     return listed()[before];

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import net from 'node:net';
 import { after, test } from 'node:test';
 import { Failure, isFailure } from '@rfs/base/failure';
+import { findFreePort } from '@rfs/base/network';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure, parseRetriableCause, wrapAsRetriable } from '../../exceptions/index.js';
 import { HAServiceStateProto } from '../../messages/index.js';
@@ -232,8 +233,8 @@ test('the client closes the connection when it gets bytes that are not a respons
 
 test('a reconnecting client pauses after a failure, and connects when the server is back', async () => {
   const handlers: ClientHandlers = { msync: (call) => call.reply({}) };
-  const first = await serve(handlers);
-  const { port } = first;
+  const port = await findFreePort();
+  const first = await serve(handlers, undefined, port);
   const clock = new VirtualClock();
   const caller = new ReconnectingRpcClient(optionsFor(port, { clock }), { firstMs: 100, maxMs: 400 });
   cleanUps.push(() => caller.close());

@@ -5,6 +5,7 @@ import { type TestContext, test } from 'node:test';
 import { type Config, loadConfig, namenodeOptions } from '@rfs/base/config';
 import { isFailure } from '@rfs/base/failure';
 import { silentLogger } from '@rfs/base/log';
+import { findFreePort } from '@rfs/base/network';
 import { seededRandom, systemClock, VirtualClock } from '@rfs/base/system';
 import { failure, type HdfsFailure } from '../../exceptions/index.js';
 import { encodeRpcSaslProto, type RpcSaslProto, RpcSaslProto_SaslState as SaslState } from '../../messages/index.js';
@@ -325,11 +326,8 @@ test('a token is shown only to the servers of its service', () => {
 });
 
 test('each auxiliary port has its own protection, which its calls report', async (t) => {
-  const probes = Array.from({ length: 3 }, () => net.createServer().listen(0, '127.0.0.1'));
-  await Promise.all(probes.map((probe) => once(probe, 'listening')));
-  const ports = probes.map((probe) => (probe.address() as net.AddressInfo).port);
-  await Promise.all(probes.map((probe) => once(probe.close(), 'close')));
-  const [signed, withoutLevel, unlisted] = ports as [number, number, number];
+  const ports = await Promise.all([findFreePort(), findFreePort(), findFreePort()]);
+  const [signed, withoutLevel, unlisted] = ports;
   const { port } = await serve(t, {
     ...secure('authentication'),
     'dfs.namenode.rpc-address.auxiliary-ports': ports.join(),

@@ -1,5 +1,6 @@
 import { createServer } from 'node:net';
-import type { Random } from '@rfs/base/env';
+import type { Random } from '../env/index.js';
+import { systemRandom } from '../system/index.js';
 
 /**
  * These ports are below the range that Linux uses for outgoing connections (32768 and up). So no outgoing connection
@@ -53,6 +54,15 @@ export class PortFinder {
     this.taken.add(port);
     return true;
   }
+}
+
+/**
+ * A port of 127.0.0.1 for a server that listens later, or again after a restart. The next port is free too, for the
+ * members of a namenode's group. A port that the kernel has chosen for port 0 does not do for this: as soon as nothing
+ * listens on it, any outgoing connection can take it.
+ */
+export function findFreePort(): Promise<number> {
+  return new PortFinder(systemRandom()).findPair('127.0.0.1');
 }
 
 function noneFree(host: string): Error {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '@rfs/base/system';
+import { seededRandom } from '../system/index.js';
 import { PortFinder } from './ports.js';
 
 test('parallel searches find different ports, even before a process listens on them', async () => {
