@@ -28,25 +28,26 @@ export class PortFinder {
   }
 
   /** Returns `preferred` if it is free on `host`, otherwise any other free port. */
-  async find(host: string, preferred?: number): Promise<number> {
-    if (preferred !== undefined && (await this.take(host, preferred))) return preferred;
-    for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const port = LOWEST + this.random.below(HIGHEST - LOWEST);
-      if (await this.take(host, port)) return port;
-    }
-    throw noneFree(host);
+  find(host: string, preferred?: number): Promise<number> {
+    return this.search(host, preferred, (port) => this.take(host, port));
   }
 
   /** Like `find`, for two consecutive free ports. */
-  async findPair(host: string, preferred?: number): Promise<number> {
-    const isPair = async (port: number): Promise<boolean> =>
-      (await this.take(host, port)) && (await this.take(host, port + 1));
-    if (preferred !== undefined && (await isPair(preferred))) return preferred;
+  findPair(host: string, preferred?: number): Promise<number> {
+    return this.search(host, preferred, async (port) => (await this.take(host, port)) && this.take(host, port + 1));
+  }
+
+  private async search(
+    host: string,
+    preferred: number | undefined,
+    take: (port: number) => Promise<boolean>,
+  ): Promise<number> {
+    if (preferred !== undefined && (await take(preferred))) return preferred;
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const port = LOWEST + this.random.below(HIGHEST - LOWEST);
-      if (await isPair(port)) return port;
+      if (await take(port)) return port;
     }
-    throw noneFree(host);
+    throw new Error(`no free port between ${LOWEST} and ${HIGHEST} on ${host}`);
   }
 
   private async take(host: string, port: number): Promise<boolean> {
@@ -63,10 +64,6 @@ export class PortFinder {
  */
 export function findFreePort(): Promise<number> {
   return new PortFinder(systemRandom()).findPair('127.0.0.1');
-}
-
-function noneFree(host: string): Error {
-  return new Error(`no free port between ${LOWEST} and ${HIGHEST} on ${host}`);
 }
 
 /**
