@@ -3,7 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { orThrow } from '@rfs/base/failure';
 import type { DfsClient } from '@rfs/client/dfs';
+import { raftGroupProtocol } from '@rfs/namenode/consensus/peers';
+import { callAsync } from '@rfs/protocol/rpc';
 import {
   type ClusterDescription,
   dfsClientOf,
@@ -13,7 +16,9 @@ import {
   type RaftMemberStatusJson,
   requestProcessStop,
   resumeProcess,
+  rpcClientOf,
   runRfs,
+  STABLE_LEADER_ARGS,
   suspendProcess,
   until,
 } from './cluster/index.js';
@@ -127,6 +132,35 @@ test('three namenodes: changes continue when the leader is killed, hangs, or tra
     await load.check();
   } finally {
     load.client.close();
+    await cluster.stop();
+  }
+});
+
+test('a leader does not hand over to a namenode in its startup safe mode', async () => {
+  const settings = ['-D', 'dfs.namenode.safemode.threshold-pct=1', ...STABLE_LEADER_ARGS];
+  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '1', ...settings);
+  const env = { HADOOP_CONF_DIR: cluster.description.conf };
+  const [datanode] = cluster.description.datanodes;
+  const leader = await activeOf(cluster);
+  const client = rpcClientOf(cluster, leader.rpc, undefined, raftGroupProtocol);
+  try {
+    assert.equal((await runRfs(['fs', '-put', import.meta.filename, '/file'], env)).code, 0);
+    // Among followers with equal logs, the first one would be chosen.
+    const [starting, ready] = cluster.description.namenodes.filter(({ id }) => id !== leader.id);
+    const isReporting = async (): Promise<boolean> => {
+      const { members } = orThrow(await callAsync(client, raftGroupProtocol, 'describe', {}));
+      return members.some(({ member, integrity }) => member.name === starting!.id && integrity !== undefined);
+    };
+    for (const { pid } of [datanode!, starting!]) suspendProcess(pid);
+    await until('the last report has expired', async () => !(await isReporting()));
+    killHard(starting!.pid);
+    await until('the new process has reported', isReporting);
+    await whole(cluster, 3);
+    assert.equal((await runRfs(['haadmin', '-transfer'], env)).code, 0);
+    assert.equal((await activeOf(cluster)).id, ready!.id);
+  } finally {
+    client.close();
+    resumeProcess(datanode!.pid);
     await cluster.stop();
   }
 });

@@ -7,18 +7,19 @@ import type { ProcessCluster } from './process-cluster.js';
 import { runRfs } from './run-rfs.js';
 
 /**
- * An RPC client for ClientProtocol at a namenode, by default the first one and as the user that runs the cluster. The
- * caller closes it.
+ * An RPC client for a namenode: by default for the first one, as the user that runs the cluster, and for ClientProtocol.
+ * The caller closes it.
  */
 export function rpcClientOf(
   cluster: ProcessCluster,
   rpc = cluster.rpc,
   user = userInfo().username,
+  protocol: { readonly name: string } = protocols.client,
 ): ReconnectingRpcClient {
   const [host, port] = rpc.split(':') as [string, string];
   const identity = new RpcClientIdentity(systemRandom());
   return new ReconnectingRpcClient(
-    { host, port: Number(port), user, protocol: protocols.client, identity, clock: systemClock },
+    { host, port: Number(port), user, protocol, identity, clock: systemClock },
     { firstMs: 0, maxMs: 0 },
   );
 }
