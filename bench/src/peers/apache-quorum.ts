@@ -46,6 +46,7 @@ export async function startApacheQuorum(
     'dfs.ha.automatic-failover.enabled': 'false',
     ...settings,
   };
+  const logOf = (name: string): string => join(directory, `${name}.log`);
   const children: ChildProcess[] = [];
   const stop = async (): Promise<void> => {
     await Promise.all(children.map(kill));
@@ -59,17 +60,17 @@ export async function startApacheQuorum(
         'dfs.journalnode.rpc-address': journal,
         'dfs.journalnode.http-address': await address(),
       });
-      const child = java(await hadoopClassPath(conf), JOURNAL_NODE, join(directory, `journal${i}.log`));
+      const child = java(await hadoopClassPath(conf), JOURNAL_NODE, logOf(`journal${i}`));
       children.push(child);
       others.push({ pid: child.pid as number, rpc: journal });
     }
     const conf = configure(join(directory, 'conf'), common);
     const classes = await hadoopClassPath(conf);
-    await Promise.all(journals.map((journal) => waitForPort(journal)));
-    await runProgram('java', ['-cp', classes, NAMENODE, '-format', '-nonInteractive'], join(directory, 'format.log'));
-    const namenode = java(classes, NAMENODE, join(directory, 'namenode.log'));
+    await Promise.all(others.map(({ pid }, i) => waitForPort(journals[i]!, { pid, log: logOf(`journal${i}`) })));
+    await runProgram('java', ['-cp', classes, NAMENODE, '-format', '-nonInteractive'], logOf('format'));
+    const namenode = java(classes, NAMENODE, logOf('namenode'));
     children.push(namenode);
-    await waitForPort(rpc);
+    await waitForPort(rpc, { pid: namenode.pid as number, log: logOf('namenode') });
     await activate(rpc);
     return { name: 'apache', active: { pid: namenode.pid as number, rpc }, others, stop };
   } catch (error) {

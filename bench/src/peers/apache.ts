@@ -30,13 +30,11 @@ export async function startApache(options: BenchmarkedSystemOptions): Promise<Be
   const stop = async (): Promise<void> => {
     await runProgram('bash', [script, 'down', directory]);
   };
-  await waitForPort(rpc, START_MS).catch(async (error: Error) => {
-    await stop();
-    throw new Error(
-      `${error.message}. Apache's log ends with:\n${readFileSync(join(directory, 'nn.log'), 'utf8').slice(-2000)}`,
-    );
-  });
   const [namenodePid, ...datanodePids] = readFileSync(join(directory, 'pids'), 'utf8').trim().split('\n').map(Number);
+  await waitForPort(rpc, { pid: namenodePid!, log: join(directory, 'nn.log') }, START_MS).catch(async (error) => {
+    await stop();
+    throw error;
+  });
   for (const pid of datanodePids) {
     if (!readFileSync(`/proc/${pid}/maps`, 'utf8').includes('libhadoop.so'))
       throw new Error('Apache runs without libhadoop.so');

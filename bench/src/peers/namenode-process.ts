@@ -49,15 +49,14 @@ export class NamenodeProcess {
     };
     const namenode = new NamenodeProcess(directory, `127.0.0.1:${rpc}`, `127.0.0.1:${http}`, all, cores);
     namenode.exec();
-    await waitForPort(namenode.rpc);
-    await waitForPort(namenode.http);
+    for (const address of [namenode.rpc, namenode.http]) await waitForPort(address, namenode);
     return namenode;
   }
 
   /** Starts the process without waiting for it to serve. */
   exec(): void {
     const settings = Object.entries(this.properties).flatMap(([name, value]) => ['-D', `${name}=${value}`]);
-    const log = openSync(join(this.directory, 'log'), 'a');
+    const log = openSync(this.log, 'a');
     this.child = spawn(
       'taskset',
       [
@@ -89,6 +88,11 @@ export class NamenodeProcess {
 
   get pid(): number {
     return this.child?.pid as number;
+  }
+
+  /** The path of the file with its output. */
+  get log(): string {
+    return join(this.directory, 'log');
   }
 
   /** Resolves when a remote store has all changes. With LMDB it resolves at once. */

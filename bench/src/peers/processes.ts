@@ -7,18 +7,33 @@ import { LOAD_GENERATOR_CORE } from './peer.js';
 const POLL_MS = 50;
 /** The length of a clock tick in /proc (USER_HZ). */
 const MS_PER_TICK = 10;
+const LOG_TAIL_CHARACTERS = 2000;
+
+interface ServerProcess {
+  readonly pid: number;
+  /** The path of the file with its output. */
+  readonly log: string;
+}
 
 /** Pins all threads of this process to the core for the load. */
 export function pinToLoadCore(): void {
   pinToCores(process.pid, LOAD_GENERATOR_CORE);
 }
 
-/** Resolves when something listens at `address`. */
-export async function waitForPort(address: string, timeoutMs = 60_000): Promise<void> {
+/**
+ * Resolves when something listens at `address`.
+ * @throws Error with the end of the server's log, when the server has exited or the time is over
+ */
+export async function waitForPort(address: string, server: ServerProcess, timeoutMs = 60_000): Promise<void> {
   const [host, port] = address.split(':') as [string, string];
   const deadlineMs = performance.now() + timeoutMs;
   while (!(await accepts(host, Number(port)))) {
-    if (performance.now() > deadlineMs) throw new Error(`nobody listens at ${address} after ${timeoutMs} ms`);
+    const isRunning = signal(server.pid, 0);
+    if (!isRunning || performance.now() > deadlineMs) {
+      const cause = isRunning ? `does not listen after ${timeoutMs} ms` : 'has exited';
+      const tail = readFileSync(server.log, 'utf8').slice(-LOG_TAIL_CHARACTERS);
+      throw new Error(`the server for ${address} ${cause}. Its log ends with:\n${tail}`);
+    }
     await sleep(POLL_MS);
   }
 }

@@ -34,7 +34,7 @@ export async function startApacheRouter(
     '-Ddfs.federation.router.handler.count=64',
   ];
   const pid = spawn('java', ['-Xmx1g', '-cp', classes, ...router], { stdio: ['ignore', log, log] }).pid as number;
-  await waitForPort(`127.0.0.1:${ports[1]}`);
+  await waitForPort(`127.0.0.1:${ports[1]}`, { pid, log: join(directory, 'log') });
   for (const [at, path] of mounts.entries()) {
     const mount = ['-add', path, at === 0 ? 'first' : 'second', path];
     await runProgram('java', ['-cp', classes, 'org.apache.hadoop.hdfs.tools.federation.RouterAdmin', ...mount]);

@@ -42,7 +42,7 @@ export async function startSeaweed(directory: string, program: string): Promise<
   const child = spawn('taskset', ['-c', String(SERVER_CORE), program, ...args], { stdio: ['ignore', log, log] });
   process.once('exit', () => child.kill('SIGKILL'));
   const pid = child.pid as number;
-  await waitForPort(`127.0.0.1:${port}`);
+  await waitForPort(`127.0.0.1:${port}`, { pid, log: join(directory, 'log') });
   const body = JSON.stringify({ locations: [{ locationPrefix: '/buckets/', fsync: true }] });
   const configured = await fetch(`http://127.0.0.1:${filerPort}/etc/seaweedfs/filer.conf`, { method: 'PUT', body });
   if (!configured.ok) throw new Error(`SeaweedFS does not take the setting fsync: ${await configured.text()}`);
