@@ -4,6 +4,7 @@ import process from 'node:process';
 import { parseArgs } from 'node:util';
 import type { OptionTable } from '@rfs/base/config';
 import { Testbed } from '../disks/index.js';
+import { numberOption } from '../options/index.js';
 import { parseSystemName, THIS_CHECKOUT } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 import {
@@ -98,8 +99,8 @@ async function measureSetup(setup: CapacitySetup): Promise<void> {
       clusters.push(cluster);
       const generator = await startCapacityGenerator(testbed, {
         namenodes: cluster.namenodes.map(({ rpc }) => rpc),
-        clients: Number(values.clients),
-        datanodes: Number(values.datanodes),
+        clients: numberOption(values, 'clients'),
+        datanodes: numberOption(values, 'datanodes'),
         usesTokens: setup.isProduction,
       });
       subjects.push({ name: system.name, cluster, generator });
@@ -126,8 +127,8 @@ async function measureRow(
     subjects.map(({ name }) => name),
   );
   const figures = Object.entries(FIGURES).filter(([key]) => setup.isReplicated || key !== 'othersUs');
-  for (const subject of subjects) await warmUp(subject, load, Number(values.seconds), clients);
-  for (let count = 0; count < Number(values.rounds); count++) {
+  for (const subject of subjects) await warmUp(subject, load, numberOption(values, 'seconds'), clients);
+  for (let count = 0; count < numberOption(values, 'rounds'); count++) {
     for (const subject of subjects) {
       const round = await measureRound(subject, `${load} ${values.seconds} ${clients}`);
       for (const [key, title] of figures) table.record(title, subject.name, [round[key as keyof CapacityRound]]);

@@ -6,6 +6,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { type FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
 import { RpcLoadGenerator } from '../load/index.js';
 import { expectTrueReply, makeFilesWithBlocks, mkdirsCall } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   cpuMs,
   type QuorumDaemon,
@@ -26,7 +27,7 @@ const { values } = parseArgs({
   options: { files: { type: 'string', default: '2000' }, groups: { type: 'string', default: '1,2,4,8' } },
 });
 /** For each group and turn. */
-const FILES = Number(values.files);
+const FILES = numberOption(values, 'files');
 const WARM_UP_TURNS = 3;
 const TURNS = 4;
 const REPLICAS = 3;

@@ -16,6 +16,7 @@ import {
   mkdirsCall,
   renameCall,
 } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   cpuMs,
   pinToCores,
@@ -39,7 +40,7 @@ import { Comparison } from '../report/index.js';
 const { values } = parseArgs({
   options: { count: { type: 'string', default: '100000' }, 'no-apache': { type: 'boolean', default: false } },
 });
-const COUNT = Number(values.count);
+const COUNT = numberOption(values, 'count');
 const TURNS = 5;
 const RENAMES = 1000;
 /** Apache copies the files, which takes much longer than a move. */

@@ -3,6 +3,7 @@ import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { clearDirectoryAndAwaitDeletion, FAST_DELETION_SETTINGS } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -45,13 +46,13 @@ interface Cost {
 }
 
 const python = await sparkPython();
-const megabytes = Number(values.files) * Number(values.megabytes);
+const megabytes = numberOption(values, 'files') * numberOption(values, 'megabytes');
 const properties = { 'dfs.replication': String(REPLICAS), ...FAST_DELETION_SETTINGS };
 await withAllSystemsRunning(
   { peers: values.peers.split(','), datanodes: REPLICAS, cores: SERVER_AND_LOAD_CORES, properties },
   async (peers) => {
     const sides = peers.map((peer) => ({ peer, write: [] as Cost[], read: [] as Cost[] }));
-    for (let round = 0; round <= Number(values.rounds); round++) {
+    for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
       for (const side of sides) {
         const freeMemory = preparePageCacheMemory(REPLICAS * megabytes + SPARE_MEGABYTES);
         for (const operation of OPERATIONS) side[operation].push(await testDfsIo(side.peer, operation));
@@ -109,7 +110,7 @@ async function spark(peers: readonly BenchmarkedSystem[]): Promise<RoundResults[
   const roots = peers.map(({ rpc }) => `hdfs://${rpc}/spark`);
   const output = await runProgram(python, [PARTITIONS, values.partitions, values.rounds, ...roots]);
   const durationsMs = JSON.parse(output.trim().split('\n').at(-1)!) as Record<Operation, number>[][];
-  const rate = (ms: number): number => (1000 * Number(values.partitions)) / ms;
+  const rate = (ms: number): number => (1000 * numberOption(values, 'partitions')) / ms;
   return durationsMs.map(
     (rounds) =>
       new Map(

@@ -8,6 +8,7 @@ import { parseArgs } from 'node:util';
 import type { DfsClient } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { countOpenDescriptors } from '@rfs/testing/cluster';
+import { numberOption } from '../options/index.js';
 import { anonymousMemoryMb, readClusterDescription, readMetrics, sleep } from '../peers/index.js';
 import { markdownTable, median, renderLineChart } from '../report/index.js';
 
@@ -47,7 +48,7 @@ mkdirSync(DIRECTORY, { recursive: true });
 const samples = (existsSync(SAMPLES) ? readFileSync(SAMPLES, 'utf8').split('\n').slice(0, -1) : []).map(
   (line) => JSON.parse(line) as Sample,
 );
-const remainingMinutes = Number(values.minutes) - samples.length;
+const remainingMinutes = numberOption(values, 'minutes') - samples.length;
 if (remainingMinutes > 0) await runWorkload(remainingMinutes);
 report();
 

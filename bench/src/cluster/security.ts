@@ -9,6 +9,7 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { Credentials, callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 import { summarizeLatencies } from '../load/index.js';
+import { numberOption } from '../options/index.js';
 import { cpuMs, measureEachSystem, runProgram, SERVER_AND_LOAD_CORES, sleep } from '../peers/index.js';
 import { markdownTable } from '../report/index.js';
 
@@ -37,7 +38,7 @@ const { values } = parseArgs({
     pid: { type: 'string', default: '0' },
   },
 });
-const lastsMs = Number(values.seconds) * 1000;
+const lastsMs = numberOption(values, 'seconds') * 1000;
 const TASKS: Record<string, () => Promise<string[]>> = { calls, logins, latency };
 
 if (values.task === undefined) await main();
@@ -102,9 +103,9 @@ async function getStatus(client: ReconnectingRpcClient): Promise<void> {
 /** Runs `work` twice, which returns how much it has done until the given time. Returns the rate and the server's cost of the second run. */
 async function measure(work: (untilMs: number) => Promise<number>): Promise<string[]> {
   await work(performance.now() + lastsMs);
-  const [startMs, usedMs] = [performance.now(), cpuMs(Number(values.pid))];
+  const [startMs, usedMs] = [performance.now(), cpuMs(numberOption(values, 'pid'))];
   const count = await work(startMs + lastsMs);
-  const serverUs = (cpuMs(Number(values.pid)) - usedMs) * 1000;
+  const serverUs = (cpuMs(numberOption(values, 'pid')) - usedMs) * 1000;
   return [((count * 1000) / (performance.now() - startMs)).toFixed(0), (serverUs / count).toFixed(1)];
 }
 
@@ -129,7 +130,7 @@ function logins(): Promise<string[]> {
     const open = new Set<Promise<unknown>>();
     let begun = 0;
     for (; performance.now() < untilMs; await sleep(1)) {
-      const due = ((performance.now() - startMs) * Number(values.logins)) / 1000;
+      const due = ((performance.now() - startMs) * numberOption(values, 'logins')) / 1000;
       for (; begun < due && open.size < MAX_OPEN_LOGINS; begun++) {
         const client = connect();
         const login: Promise<unknown> = getStatus(client).then(() => open.delete(login) && client.close());

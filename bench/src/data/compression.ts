@@ -12,6 +12,7 @@ import {
 import { protocols } from '@rfs/protocol/rpc';
 import { connectToDatanode, locateFirstBlock } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
+import { numberOption } from '../options/index.js';
 import { type BenchmarkedSystem, cpuMs, SERVER_AND_LOAD_CORES, sleep, withAllSystemsRunning } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 
@@ -29,7 +30,7 @@ const { values } = parseArgs({
   },
 });
 const MB = 1024 * 1024;
-const LENGTH_BYTES = Number(values.megabytes) * MB;
+const LENGTH_BYTES = numberOption(values, 'megabytes') * MB;
 const SHORT_BYTES = 4096;
 const { username } = userInfo();
 const random = seededRandom(1);
@@ -59,7 +60,7 @@ async function measure(peer: BenchmarkedSystem): Promise<void> {
   atRest.record('space, MB', 'plain', [replicas[0]!.storedBytes / MB]);
   atRest.record('space, MB', 'compressed', [replicas[1]!.storedBytes / MB]);
   const meanwhile = new Comparison('a plain read, µs', ['alone', 'beside a compression']);
-  for (let round = 0; round < Number(values.rounds); round++) {
+  for (let round = 0; round < numberOption(values, 'rounds'); round++) {
     for (const [name, block] of Object.entries({ plain, compressed })) {
       const { cpuUs } = await reads(peer, block, LENGTH_BYTES);
       atRest.record("the datanode's CPU time per GB, s", name, [cpuUs / 1e6 / (LENGTH_BYTES / 1024 / MB)]);
@@ -87,7 +88,7 @@ async function reads(
   { datanodePids: [pid] }: BenchmarkedSystem,
   block: LocatedBlockProto,
   lengthBytes: number,
-  during: Promise<void> = sleep(1000 * Number(values.seconds)),
+  during: Promise<void> = sleep(1000 * numberOption(values, 'seconds')),
 ): Promise<Reads> {
   let isRunning = true;
   const ended = during.finally(() => {

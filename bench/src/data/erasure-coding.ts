@@ -10,6 +10,7 @@ import { ErasureCoder } from '@rfs/client/erasure-coder';
 import { type ErasureCodingPolicy, requiredDatanodeCount, SYSTEM_EC_POLICIES } from '@rfs/protocol/erasure-coding';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -76,12 +77,12 @@ async function writeAndRead(peer: BenchmarkedSystem): Promise<Map<string, number
   const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const responses = createInterface(stdout)[Symbol.asyncIterator]();
   const rates = { write: [] as number[], read: [] as number[] };
-  for (let round = 0; round <= Number(values.rounds); round++) {
+  for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
     for (const operation of ['write', 'read'] as const) {
       const startMs = performance.now();
       stdin.write(`hdfs://${peer.rpc}/${round} ${operation} 1 ${values.megabytes}\n`);
       if ((await responses.next()).done) throw new Error(`Hadoop's client could not ${operation} at ${peer.name}`);
-      if (round > 0) rates[operation].push((1000 * Number(values.megabytes)) / (performance.now() - startMs));
+      if (round > 0) rates[operation].push((1000 * numberOption(values, 'megabytes')) / (performance.now() - startMs));
     }
   }
   stdin.end();

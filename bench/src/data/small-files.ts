@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -67,7 +68,7 @@ async function compare(peers: readonly BenchmarkedSystem[], client: Client): Pro
   const [rates, costs] = [new Comparison('files/s', names), new Comparison('CPU time per file, µs', names)];
   for (const operation of OPERATIONS) {
     await warmUp(peers, operation, client);
-    for (let round = 0; round < Number(values.rounds); round++) {
+    for (let round = 0; round < numberOption(values, 'rounds'); round++) {
       for (const peer of peers) {
         const figures = await measure(peer, operation, client);
         rates.record(operation, peer.name, [figures.rate]);
@@ -84,7 +85,7 @@ async function compare(peers: readonly BenchmarkedSystem[], client: Client): Pro
 /** The peers take turns here too. V8 discards compiled code in an idle process, so all must have waited equally long. */
 async function warmUp(peers: readonly BenchmarkedSystem[], operation: Operation, client: Client): Promise<void> {
   const files = peers.map(() => 0);
-  while (Math.min(...files) < Number(values['warm-up'])) {
+  while (Math.min(...files) < numberOption(values, 'warm-up', 0)) {
     for (const [at, peer] of peers.entries()) files[at]! += await client(peer, operation);
   }
 }

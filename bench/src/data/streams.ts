@@ -11,6 +11,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { readFirstBlock, writeSingleBlockFile } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
 import { clearDirectoryAndAwaitDeletion, FAST_DELETION_SETTINGS } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -89,11 +90,11 @@ async function measureAll(peers: readonly BenchmarkedSystem[]): Promise<void> {
   const [rates, costs] = [new Comparison('MB/s', names), new Comparison('CPU time per GB, s', names)];
   for (const client of values.clients.split(',')) {
     for (const streams of values.streams.split(',').map(Number)) {
-      const megabytes = Math.ceil(Number(values.megabytes) / streams);
+      const megabytes = Math.ceil(numberOption(values, 'megabytes') / streams);
       process.stderr.write(`${client}, ${streams} streams\n`);
-      for (let round = 0; round <= Number(values.rounds); round++) {
+      for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
         for (const peer of peers) {
-          const freeMemory = preparePageCacheMemory(Number(values.megabytes) + SPARE_MEGABYTES);
+          const freeMemory = preparePageCacheMemory(numberOption(values, 'megabytes') + SPARE_MEGABYTES);
           for (const operation of ['write', 'read'] as const) {
             const measure = await measureOnce(peer, clients[client] as Client, operation, streams, megabytes);
             // The first round warms both sides up.

@@ -12,6 +12,7 @@ import { Credentials } from '@rfs/protocol/rpc';
 import { killHard, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
 import { S3Client, WebHdfsClient } from '../http/index.js';
 import { FAST_DELETION_SETTINGS } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import { cpuSecondsByThread } from '../peers/index.js';
 import { markdownTable } from '../report/index.js';
 
@@ -33,7 +34,7 @@ const MB = 1024 * 1024;
 const POLICY = 'XOR-2-1-1024k';
 /** Reading is cheap, so each file is read this often. */
 const READS = 3;
-const [streams, megabytes] = [Number(values.streams), Number(values.megabytes)];
+const [streams, megabytes] = [numberOption(values, 'streams'), numberOption(values, 'megabytes')];
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 const user = userInfo().username;
 const rows = [

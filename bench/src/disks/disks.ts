@@ -1,5 +1,6 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { numberOption, oneOf } from '../options/index.js';
 import { parseSystemName } from '../peers/index.js';
 import { Comparison, formatFigure, isDuration, median } from '../report/index.js';
 import type { HadoopSettings } from './cluster.js';
@@ -39,7 +40,10 @@ interface Measurement {
 const peers = values.peers.split(',').map(parseSystemName);
 const rows = values.rows.split(',').map((row) => oneOf('rows', row, Object.keys(DISK_WORKLOADS) as DiskWorkloadName[]));
 const disk = DISKS[oneOf('disk', values.disk, ['hdd', 'cloud'])];
-const fileSystem = { type: oneOf('fs', values.fs, ['ext4', 'xfs']), readaheadKb: Number(values['readahead-kb']) };
+const fileSystem = {
+  type: oneOf('fs', values.fs, ['ext4', 'xfs']),
+  readaheadKb: numberOption(values, 'readahead-kb', 0),
+};
 const defined: HadoopSettings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
 if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
 // Only a regular exit removes the testbed.
@@ -54,20 +58,15 @@ for (const scene of [measureOneDisk, measureDatanodeRestart, measureFourDisks]) 
 }
 process.stdout.write(resultTable());
 
-function oneOf<const Name extends string>(option: string, value: string, names: readonly Name[]): Name {
-  if (names.includes(value as Name)) return value as Name;
-  throw new Error(`--${option}: ${value} is not one of ${names.join(', ')}`);
-}
-
 function planFor(peer: string): DiskBenchPlan {
   const candidatesOf = (row: DiskWorkloadName): readonly HadoopSettings[] =>
     peer === 'apache' && values.define.length === 0 ? DISK_WORKLOADS[row].apache : [defined];
   return {
     disk,
     fileSystem,
-    rounds: Number(values.rounds),
-    seconds: Number(values.seconds),
-    replicas: Number(values.replicas),
+    rounds: numberOption(values, 'rounds'),
+    seconds: numberOption(values, 'seconds'),
+    replicas: numberOption(values, 'replicas'),
     runsOf<Name extends DiskWorkloadName>(offered: readonly Name[]) {
       const runs = new Map<string, { settings: HadoopSettings; rows: Name[] }>();
       for (const row of offered.filter((each) => rows.includes(each))) {

@@ -4,6 +4,7 @@ import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { RFS_PROGRAM_PATH } from '@rfs/testing/cluster';
+import { numberOption } from '../options/index.js';
 import {
   cpuMs,
   exitedChildrenCpuMs,
@@ -21,7 +22,7 @@ import { Comparison } from '../report/index.js';
 const { values } = parseArgs({
   options: { megabytes: { type: 'string', default: '2048' }, rounds: { type: 'string', default: '3' } },
 });
-const megabytes = Number(values.megabytes);
+const megabytes = numberOption(values, 'megabytes');
 
 await withScratchDirectory('mount', async (directory) => {
   const mounted = join(directory, 'mounted');
@@ -49,7 +50,7 @@ await withScratchDirectory('mount', async (directory) => {
     ] as const;
     const comparison = new Comparison(`${megabytes} MB`, ['rfs fs', 'the mount']);
     const spentMs = () => cpuMs(mount.pid as number) + exitedChildrenCpuMs();
-    for (let round = 0; round < Number(values.rounds); round++) {
+    for (let round = 0; round < numberOption(values, 'rounds'); round++) {
       for (const [operation, client, command] of commands) {
         const [startMs, beforeMs] = [performance.now(), spentMs()];
         await runProgram('sh', ['-c', command]);

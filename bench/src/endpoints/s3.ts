@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { S3Client } from '../http/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedS3Server,
   cpuMs,
@@ -38,7 +39,7 @@ const CONNECTIONS = 16;
 const OBJECTS = 1000;
 /** An entry of a listing is longer than this. */
 const MIN_ENTRY_BYTES = 100;
-const megabytes = Number(values.megabytes);
+const megabytes = numberOption(values, 'megabytes');
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 
 /** Each does some work in the directory `at`, and returns how much. */
@@ -87,7 +88,7 @@ async function compare(peers: readonly BenchmarkedS3Server[]): Promise<void> {
       (index) => putSmall(client, `stored/${index}`),
     );
   }
-  for (let round = 0; round <= Number(values.rounds); round++) {
+  for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
     for (const [figure, work] of chosen) {
       for (const { peer, client } of sides) {
         const usedMs = (): number => peer.pids.reduce((sum, pid) => sum + cpuMs(pid), 0);
@@ -119,7 +120,7 @@ function putSmall(client: S3Client, key: string): Promise<unknown> {
 
 /** Repeats the work for one round, and returns how often. */
 function repeat(work: (index: number) => Promise<unknown>): Promise<number> {
-  const endMs = performance.now() + 1000 * Number(values.seconds);
+  const endMs = performance.now() + 1000 * numberOption(values, 'seconds');
   return share(() => performance.now() < endMs, work);
 }
 

@@ -4,6 +4,7 @@ import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { WebHdfsClient } from '../http/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   hadoopClassPath,
@@ -38,8 +39,8 @@ const MB = 1 << 20;
 const SMALL_BYTES = 10_000;
 const SEEKS = resolve(import.meta.dirname, '../../java/WebHdfsSeeks.java');
 const USER = userInfo().username;
-const megabytes = Number(values.megabytes);
-const connections = Number(values.connections);
+const megabytes = numberOption(values, 'megabytes');
+const connections = numberOption(values, 'connections');
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 
 const questions: readonly (readonly [string, (peer: BenchmarkedSystem) => Promise<ReadonlyMap<string, number>>])[] = [
@@ -71,7 +72,7 @@ process.stdout.write(
 );
 
 async function statuses(peer: BenchmarkedSystem): Promise<Map<string, number>> {
-  const count = Number(values.statuses);
+  const count = numberOption(values, 'statuses');
   const clients = await warmClients(peer);
   const getStatus = async (client: WebHdfsClient): Promise<void> => {
     let seen = '';
@@ -90,7 +91,7 @@ async function streams(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const client = new WebHdfsClient(peer.http, USER, peer.token);
   const writes: number[] = [];
   const reads: number[] = [];
-  for (let round = 0; round <= Number(values.rounds); round++) {
+  for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
     const startMs = performance.now();
     await client.create(`/stream-${round}`, piece, megabytes);
     const wroteMs = performance.now();
@@ -125,7 +126,7 @@ async function checkedRead(client: WebHdfsClient, path: string): Promise<void> {
 }
 
 async function smallFiles(peer: BenchmarkedSystem): Promise<Map<string, number>> {
-  const count = Number(values.files);
+  const count = numberOption(values, 'files');
   const clients = await warmClients(peer);
   const content = piece.subarray(0, SMALL_BYTES);
   const path = (index: number): string => `/small/d${index % 100}/f${index}`;

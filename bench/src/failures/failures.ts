@@ -2,6 +2,7 @@ import { resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { Testbed } from '../disks/index.js';
+import { numberOption, oneOf } from '../options/index.js';
 import { type BenchmarkedSystemName, parseSystemName, sleep, sparkPython } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 import { type ClientSettings, HostCluster } from './cluster.js';
@@ -40,11 +41,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
 };
 
 const peers = values.peers.split(',').map(parseSystemName);
-const scenes = values.scenes.split(',').map((name) => {
-  if (!Object.hasOwn(SCENES, name))
-    throw new Error(`--scenes: ${name} is not one of ${Object.keys(SCENES).join(', ')}`);
-  return SCENES[name]!;
-});
+const scenes = values.scenes.split(',').map((name) => SCENES[oneOf('scenes', name, Object.keys(SCENES))]!);
 // Only a regular exit removes the testbed.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
@@ -52,7 +49,7 @@ const comparison = new Comparison(
   '',
   peers.map(({ name }) => name),
 );
-for (let round = 0; round < Number(values.rounds); round++) {
+for (let round = 0; round < numberOption(values, 'rounds'); round++) {
   for (const scene of scenes) {
     // Apache's failover would need ZooKeeper.
     const players = peers.filter(({ name }) => name !== 'apache' || scene.namenodes === 1);

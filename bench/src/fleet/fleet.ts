@@ -1,6 +1,7 @@
 import process from 'node:process';
 import { parseArgs } from 'node:util';
 import { type HadoopSettings, Testbed } from '../disks/index.js';
+import { numberOption } from '../options/index.js';
 import { parseSystemName } from '../peers/index.js';
 import { Comparison, formatFigure } from '../report/index.js';
 import { connectionStormScenario } from './connection-storm.js';
@@ -49,7 +50,7 @@ const comparison = new Comparison(
   '',
   systems.map(({ name }) => name),
 );
-for (let round = 0; round < Number(values.rounds); round++) {
+for (let round = 0; round < numberOption(values, 'rounds'); round++) {
   for (const name of names) await playOnAll(SCENES[name]!);
 }
 process.stdout.write(comparison.toMarkdown());
@@ -65,8 +66,8 @@ async function playOnAll({ play, tuning, isConcurrent }: FleetScenario): Promise
     const testbed = new Testbed();
     const settings = { ...(system.isApache && tuning), ...defined };
     const options = {
-      timeoutSeconds: Number(values.timeout),
-      blockBytes: Number(values['block-mb']) * MB,
+      timeoutSeconds: numberOption(values, 'timeout'),
+      blockBytes: numberOption(values, 'block-mb') * MB,
       failsOver: values.failover,
     };
     await play({ testbed, system, settings, record, ...options }).finally(testbed.close);

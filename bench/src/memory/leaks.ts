@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
+import { numberOption } from '../options/index.js';
 import {
   anonymousMemoryMb,
   RFS_PROGRAM_PATH,
@@ -24,7 +25,7 @@ import type { MemoryUsage } from './probe.js';
 const { values } = parseArgs({
   options: { minutes: { type: 'string', default: '12' }, sessions: { type: 'string', default: '300' } },
 });
-const [minutes, sessions] = [Number(values.minutes), Number(values.sessions)];
+const [minutes, sessions] = [numberOption(values, 'minutes'), numberOption(values, 'sessions')];
 /** Time for the deletion of replicas, and for the expiry of idle connections and cached files. */
 const SETTLE_MS = 20_000;
 const SETTINGS = [

@@ -7,6 +7,7 @@ import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { RpcLoadGenerator } from '../load/index.js';
 import { acceptAnyReply, getFileInfoCall, mkdirsCall, renameCall } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   measureEachSystem,
@@ -27,7 +28,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '95' },
   },
 });
-const FILES = Number(values.files);
+const FILES = numberOption(values, 'files');
 const [AT_ONCE, ROUND_MS] = [30, 100];
 /** The last flush of the import must not count. */
 const SETTLE_MS = 32_000;
@@ -48,7 +49,7 @@ async function measure({ rpc }: BenchmarkedSystem, statFile: string): Promise<st
   let [picks, maxMs, maxReadMs] = [0, 0, 0];
   const scattered = (): string => pathOf((picks++ * 37_087) % FILES);
   const work = { count: AT_ONCE, make: () => renameCall(scattered(), `${scattered()}.done`), check: acceptAnyReply };
-  for (let round = 0; round < (Number(values.seconds) * 1000) / ROUND_MS; round++) {
+  for (let round = 0; round < (numberOption(values, 'seconds') * 1000) / ROUND_MS; round++) {
     const reading = sleep(ROUND_MS / 2).then(() =>
       reader.run({ count: 1, make: () => getFileInfoCall('/'), check: acceptAnyReply }),
     );

@@ -11,6 +11,7 @@ import {
   getListingCall,
   mkdirsCall,
 } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import { type BenchmarkedSystem, measureEachSystem, pinToLoadCore, sleep } from '../peers/index.js';
 import { markdownTable } from '../report/index.js';
 
@@ -70,7 +71,7 @@ async function compare(): Promise<void> {
     await measureEachSystem({ peers: [name], datanodes: 0, properties }, async (peer) => {
       await prepare(peer);
       for (const flood of Object.keys(FLOODS) as Flood['name'][]) {
-        const figures = await measure({ rpc: peer.rpc, name: flood, seconds: Number(values.seconds) });
+        const figures = await measure({ rpc: peer.rpc, name: flood, seconds: numberOption(values, 'seconds') });
         rows.push([flood, peer.name, ...figures]);
       }
     });

@@ -14,6 +14,7 @@ import {
   expectTrueReply,
   getFileInfoCall,
 } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   anonymousMemoryMb,
   cpuMs,
@@ -36,7 +37,7 @@ if (values.dir === undefined) throw new Error('--dir DIRECTORY is missing; it ke
 const DIRECTORY = resolve(values.dir);
 const [STEP_ROWS, REPORT] = [join(DIRECTORY, 'steps.tsv'), join(DIRECTORY, 'report.md')];
 const STEPS = 5;
-const STEP_FILES = Math.ceil(Number(values.files) / STEPS);
+const STEP_FILES = Math.ceil(numberOption(values, 'files') / STEPS);
 const USER = 'bench';
 const OPEN_FILES = 20_000;
 

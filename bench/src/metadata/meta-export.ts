@@ -15,6 +15,7 @@ import {
   expectTrueReply,
   measureClientLatencyDuring,
 } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -40,7 +41,7 @@ const { values } = parseArgs({
     runs: { type: 'string', default: '3' },
   },
 });
-const files = Number(values.files);
+const files = numberOption(values, 'files');
 const USER = 'bench';
 const PER_DIRECTORY = 200;
 /** How many calls are encoded ahead at a time. */
@@ -100,7 +101,7 @@ async function measurePeer(peer: BenchmarkedSystem): Promise<readonly (readonly 
   for (const [what, work] of Object.entries(works)) {
     let tookMs = Number.POSITIVE_INFINITY;
     let spentMs = Number.POSITIVE_INFINITY;
-    for (let run = 0; run < Number(values.runs); run++) {
+    for (let run = 0; run < numberOption(values, 'runs'); run++) {
       const usedMs = (): number => cpuMs(peer.namenodePid) + exitedChildrenCpuMs();
       const [startMs, beforeMs] = [performance.now(), usedMs()];
       await work();

@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { RpcLoadGenerator } from '../load/index.js';
 import { createBenchDirectory, FileTree } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -28,7 +29,7 @@ const { values } = parseArgs({
   },
 });
 const USER = 'worker';
-const tree = new FileTree(Number(values.count), 1);
+const tree = new FileTree(numberOption(values, 'count'), 1);
 
 function policyAt(id: number): object {
   const number = id >> 2;
@@ -57,7 +58,7 @@ async function measure({ rpc, http, namenodePid }: BenchmarkedSystem, hasPolicie
   for (const [name, { warmUp, measured }] of tree.operations()) {
     if (name !== 'create' && name !== 'getFileInfo') continue;
     await load.run(warmUp);
-    const rounds = name === 'create' ? 1 : Number(values.rounds);
+    const rounds = name === 'create' ? 1 : numberOption(values, 'rounds');
     const beforeMs = cpuMs(namenodePid);
     const rates: number[] = [];
     for (let round = 0; round < rounds; round++) rates.push((await load.run(measured)).perSecond);
@@ -70,7 +71,7 @@ async function measure({ rpc, http, namenodePid }: BenchmarkedSystem, hasPolicie
 pinToLoadCore();
 const [without = [], withPolicies = []] = await withScratchDirectory('policies', async (directory) => {
   const file = join(directory, 'policies.json');
-  const policies = Array.from({ length: Number(values.policies) }, (_, at) => policyAt(at + 1));
+  const policies = Array.from({ length: numberOption(values, 'policies', 0) }, (_, at) => policyAt(at + 1));
   writeFileSync(file, JSON.stringify({ policyVersion: 1, policies }));
   const run = async (properties: Record<string, string>, hasPolicies: boolean) => {
     const results = await measureEachSystem({ peers: ['rfs'], datanodes: 0, properties }, (peer) =>

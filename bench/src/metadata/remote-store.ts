@@ -4,6 +4,7 @@ import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from '../fake-datanodes/index.js';
 import { RpcLoadGenerator } from '../load/index.js';
 import { createBenchDirectory, FileTree } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import { cpuMs, NamenodeProcess, SERVER_AND_LOAD_CORES, startPostgres, withScratchDirectory } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 
@@ -18,11 +19,11 @@ const REPLICAS = 3;
 const STORES = ['LMDB', 'remote'];
 const LOCAL = { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min-block-size': '16' };
 
-if (values.store !== undefined) await besideLmdb(values.store, Number(values.count));
+if (values.store !== undefined) await besideLmdb(values.store, numberOption(values, 'count'));
 else {
   await withScratchDirectory('postgres', async (directory) => {
     const postgres = await startPostgres(directory);
-    await besideLmdb(postgres.url, Number(values.count)).finally(postgres.remove);
+    await besideLmdb(postgres.url, numberOption(values, 'count')).finally(postgres.remove);
   });
 }
 

@@ -13,6 +13,7 @@ import {
   measureClientLatencyDuring,
   mkdirsCall,
 } from '../operations/index.js';
+import { numberOption } from '../options/index.js';
 import {
   cpuMs,
   exitedChildrenCpuMs,
@@ -30,7 +31,7 @@ import { markdownTable } from '../report/index.js';
  * client makes directories, so it waits for the disk too. Each file has one block. All processes may use both cores.
  */
 const { values } = parseArgs({ options: { files: { type: 'string', default: '1000000' } } });
-const files = Number(values.files);
+const files = numberOption(values, 'files');
 const USER = 'bench';
 const PER_DIRECTORY = 200;
 /** The other client is also measured for so long without a backup. */

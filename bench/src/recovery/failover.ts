@@ -10,6 +10,7 @@ import { clientSettings } from '@rfs/client/settings';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
+import { numberOption } from '../options/index.js';
 import { readClusterDescription, sleep, startRfsQuorum } from '../peers/index.js';
 import { formatRounds, markdownTable } from '../report/index.js';
 
@@ -34,7 +35,7 @@ const group = await startRfsQuorum(directory, true);
 try {
   const rpcs = [group.active, ...group.others].map(({ rpc }) => rpc);
   const takenMs: number[] = [];
-  for (let run = 0; run < Number(values.rounds); run++) {
+  for (let run = 0; run < numberOption(values, 'rounds'); run++) {
     const leader = await awaitAllMembers(rpcs);
     takenMs.push(await killAndWrite(rpcs, leader, run));
     process.stderr.write(`${(takenMs.at(-1) as number).toFixed(0)} ms\n`);

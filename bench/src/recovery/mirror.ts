@@ -5,6 +5,7 @@ import { parseArgs } from 'node:util';
 import { clientConfigRules, clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
+import { numberOption } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   hadoopClassPath,
@@ -30,7 +31,7 @@ const { values } = parseArgs({
   },
 });
 const STREAMS = 16;
-const CONTENT = systemRandom().bytes(Number(values.kilobytes) * 1024);
+const CONTENT = systemRandom().bytes(numberOption(values, 'kilobytes') * 1024);
 const DISTCP = 'org.apache.hadoop:hadoop-distcp:3.4.1';
 const [DISTCP_TITLE, MIRROR_TITLE] = ['DistCp -diff', 'rfs mirror'];
 const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-clients'), 'jars');
@@ -87,7 +88,7 @@ async function measure(from: BenchmarkedSystem, to: BenchmarkedSystem, scratch: 
     await target.snapshots.allow(`${root}/distcp`);
     await source.snapshots.create(`${root}/source`, 's0');
     const row = `${from.name} to ${to.name}`;
-    for (let round = 1; round <= Number(values.rounds); round++) {
+    for (let round = 1; round <= numberOption(values, 'rounds'); round++) {
       await target.snapshots.create(`${root}/distcp`, `s${round - 1}`);
       await change(source, `${root}/source`, round);
       await source.snapshots.create(`${root}/source`, `s${round}`);
@@ -121,7 +122,7 @@ async function change(client: DfsClient, root: string, round: number): Promise<v
   };
   let next = 0;
   const work = async (): Promise<void> => {
-    while (next < Number(values.files)) await changeOne(next++);
+    while (next < numberOption(values, 'files')) await changeOne(next++);
   };
   await Promise.all(Array.from({ length: STREAMS }, work));
 }

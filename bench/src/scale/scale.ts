@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } 
 import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { parseArgs } from 'node:util';
+import { numberOption } from '../options/index.js';
 import { sleep } from '../peers/index.js';
 import { ApacheScaleSteps } from './apache-steps.js';
 import { describeResourceShortage } from './machine.js';
@@ -38,8 +39,8 @@ if (values.dir === undefined) throw new Error('--dir must name the directory for
 const directory = resolve(values.dir);
 const data = join(directory, 'data');
 const pidFile = join(directory, 'pid');
-const rfsFiles = Number(values.files);
-const apacheFiles = Math.min(rfsFiles, Number(values['apache-files']));
+const rfsFiles = numberOption(values, 'files');
+const apacheFiles = Math.min(rfsFiles, numberOption(values, 'apache-files', 0));
 const endMs = values.until === undefined ? Number.POSITIVE_INFINITY : Date.parse(values.until);
 if (Number.isNaN(endMs)) throw new Error('--until must be a time such as 2030-01-31T12:00Z');
 const optionsOf = (name: string, files: number) => ({ directory: join(data, name), logs: directory, files, endMs });
