@@ -1,7 +1,7 @@
 # The client scripts source this file. Each script starts the cluster that it needs and prints a line "ok NAME" for
 # every successful check. At the first failure it stops with an exit code other than 0. TARGET=apache runs a script
 # against a real Apache HDFS, which shows whether the script or rfs is wrong.
-# A script that fails keeps its directory, with the data and the logs of its cluster.
+# A script that fails keeps its directory, with the data and the logs of its cluster, and processes.txt.
 # A script never skips a single check: without a program that it needs, it fails and names the program.
 # Do not use `grep -q` at the end of a pipe. It may end before the writer is done, and with pipefail the pipe then
 # fails.
@@ -293,20 +293,27 @@ crashes() {
   grep -sh 'a worker thread is lost' "${CLUSTER:-$work}"/logs/*.log | head -n 3 | cut -c1-2000 | sed 's/^/WRONG /'
 }
 
+# The log of a daemon does not show whether it is stopped, blocked or waiting for a response.
+describe_processes() {
+  ps -eww -o pid,ppid,stat,wchan:24,time,args
+  ss --tcp --numeric --processes --info
+}
+
 finish() {
-  local code=$? crashed
+  local code=$? crashed failed=''
   crashed=$(crashes || true)
   [ -z "$crashed" ] || { echo "$crashed" >&2; code=1; }
   [ -z "${storage[*]}" ] || [ -z "$up_pid" ] || "$rfs" storage get / || code=1
   [ -z "$mover_pid" ] || kill "$mover_pid" || [ $code != 0 ] || code=1
   [ -z "${FEDERATION:-}" ] || count_moves || code=1
   [ -z "$killer_pid" ] || kill "$killer_pid" 2> /dev/null || true
+  case $code in 0 | "$NOT_POSSIBLE" | "$INTERRUPTED") ;; *) failed=1 ;; esac
+  [ -z "$failed" ] || describe_processes > "$work/processes.txt" 2>&1 || true
   cleanup || true
   stop_cluster || true
   [ ${#disks[@]} = 0 ] || umount --lazy "${disks[@]}" || true
   [ -z "${POSTGRES_DIRECTORY:-}" ] || "$compat/postgres.sh" down "$POSTGRES_DIRECTORY" || true
-  case $code in 0 | "$NOT_POSSIBLE" | "$INTERRUPTED") ;; *) KEEP=1 ;; esac
-  if [ -n "${KEEP:-}" ]; then echo "logs: $work" >&2; else rm -rf "$work"; fi
+  if [ -n "${KEEP:-}$failed" ]; then echo "logs: $work" >&2; else rm -rf "$work"; fi
   exit $code
 }
 trap finish EXIT
