@@ -194,9 +194,12 @@ for (const index of [0, 1]) {
     const { rfs, report, backup, tree, restore } = await site(t, '--nameservices', '2');
     const history = await play(tree(), seededRandom(SEED + index), () => rfs(`backup ${backup}`));
     await restore(index);
+    // A restored root group learns the address of ns2 from its next announcement.
+    await until('ns2 responds', async () => !(await rfs('federation recover')).includes('does not respond'));
     const announced = await report('federation recover');
     assert.deepEqual((await report('federation recover --yes')).losses, announced.losses);
-    assert.ok(announced.losses.some(({ path }) => path === `/w/${'ab'[index]}/leaving/sub/f`));
+    const isListed = announced.losses.some(({ path }) => path === `/w/${'ab'[index]}/leaving/sub/f`);
+    assert.ok(isListed, JSON.stringify(announced));
     const restored = await report(`restore --report ${backup}`);
     await rfs('dfsadmin -safemode forceExit');
     await checkReports(history, tree(), [announced, restored], false);
