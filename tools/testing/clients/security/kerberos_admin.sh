@@ -30,6 +30,7 @@ policy() {
 policy hdfs,alice
 login bob
 refused "a service ACL that was read again" 'bob@EXAMPLE.TEST .* is not authorized for protocol .*ClientProtocol' fs -ls /
+login hdfs
 policy '*'
 
 login alice
