@@ -3,7 +3,7 @@
 # PyArrow uses libhdfs, and ClickHouse (chdb) has libhdfs3 inside.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need cargo cc java mvn
-python=$("$clients/venv.sh" native-libraries pyarrow==27.0.0 chdb==4.6.0 opendal==0.47.12 snakebite-py3==3.0.6)
+python=$("$clients/venv.sh" native-libraries pyarrow==27.0.0 chdb==4.6.0 chdb-core==26.12.0 opendal==0.47.12 snakebite-py3==3.0.6)
 JAVA_HOME=$(java_home); export JAVA_HOME
 
 # No registry has libhdfs compiled. The crate hdfs-sys has its sources.
@@ -26,7 +26,7 @@ random_bytes 5 > data
 "$rfs" fs -D dfs.blocksize=1048576 -put data /snakebite/file
 # libhdfs does not expand a star in the class path.
 CLASSPATH=$CONF$(printf ':%s' "$("$compat/setup.sh")"/lib/*.jar)
-export CLASSPATH ARROW_LIBHDFS_DIR=$libhdfs LIBHDFS_OPTS="-Xmx300m ${SMALL_JVM[*]}" LIBHDFS3_CONF=$CONF/hdfs-site.xml
+export CLASSPATH ARROW_LIBHDFS_DIR=$libhdfs LIBHDFS_OPTS="-Xmx300m ${SMALL_JVM[*]}"
 export PROTOCOL_BUFFERS_PYTHON_IMPLEMENTATION=python
 for library in "$@"; do
   "$python" "$here/libraries_job.py" "$library" "$HDFS" "$WEB" "$(describe "d['namenodes'][0]['rpc']")" data 2> job.log ||

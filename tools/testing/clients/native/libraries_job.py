@@ -42,7 +42,10 @@ def pyarrow():
 def clickhouse():
     from chdb.session import Session
 
-    session = Session()
+    with open("clickhouse.xml", "w") as file:
+        site = os.path.join(os.environ["HADOOP_CONF_DIR"], "hdfs-site.xml")
+        file.write(f"<clickhouse><hdfs><libhdfs3_conf>{site}</libhdfs3_conf></hdfs></clickhouse>")
+    session = Session(":memory:?config-file=clickhouse.xml")
 
     def query(text):
         return str(session.query(text, "CSV")).strip()
