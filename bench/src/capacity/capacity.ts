@@ -1,10 +1,9 @@
 import { statSync } from 'node:fs';
 import { resolve } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import type { OptionTable } from '@rfs/base/config';
 import { Testbed } from '../disks/index.js';
-import { numberOption } from '../options/index.js';
+import { oneOf, option, parseNumber, parseOptions } from '../options/index.js';
 import { parseSystemName, THIS_CHECKOUT } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 import {
@@ -23,6 +22,8 @@ const SETUPS: Readonly<Record<string, CapacitySetup>> = {
   three: { title: 'three members', isReplicated: true, isProduction: false },
   production: { title: 'production settings', isReplicated: false, isProduction: true },
 };
+/** The loads of bench/go/main.go. */
+const LOADS = ['mix', 'files', 'open', 'stat', 'list'];
 const FIGURES: Readonly<Record<Exclude<keyof CapacityRound, 'compilerShare'>, string>> = {
   perSecond: 'operations per second',
   p50Ms: 'p50, ms',
@@ -35,47 +36,50 @@ const FIGURES: Readonly<Record<Exclude<keyof CapacityRound, 'compilerShare'>, st
 };
 
 /** How many calls does a namenode serve for a large cluster, and which thread limits that? bench/results/capacity.md describes the rows. */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    /** Each is SETUP:LOAD, or SETUP:LOAD:CLIENTS. The loads are those of bench/go/main.go. */
-    rows: { type: 'string', default: 'one:mix,one:mix:1,one:files,three:mix,three:files,production:mix' },
-    /** Each build of rfs that has worker threads runs once with each of these numbers. */
-    workers: { type: 'string', default: '0,8' },
-    rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '3' },
-    /** Seconds of `mix` after the start, in which each worker thread compiles its own code. Each row has a further warm-up of one round. */
-    'warm-up': { type: 'string', default: '30' },
-    clients: { type: 'string', default: '1000' },
-    datanodes: { type: 'string', default: '100' },
-    /** The number of files before the first row. The default gives each client one full directory. */
-    files: { type: 'string', default: '16000' },
-    define: { type: 'string', short: 'D', multiple: true, default: [] },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  rows: option.list('one:mix,one:mix:1,one:files,three:mix,three:files,production:mix', parseRow),
+  /** Each build of rfs that has worker threads runs once with each of these numbers. */
+  workers: option.list('0,8', (text) => parseNumber(text, 0)),
+  rounds: option.number(3),
+  seconds: option.number(3),
+  /** Seconds of `mix` after the start, in which each worker thread compiles its own code. Each row has a further warm-up of one round. */
+  'warm-up': option.number(30, 0),
+  clients: option.number(1000),
+  datanodes: option.number(100),
+  /** The number of files before the first row. The default gives each client one full directory. */
+  files: option.number(16_000),
+  define: option.settings(),
 });
-const rows = values.rows.split(',').map((row) => {
-  const [setup = '', load = '', clients = values.clients] = row.split(':');
-  if (SETUPS[setup] === undefined) throw new Error(`--rows: ${row} does not begin with one of ${Object.keys(SETUPS)}`);
-  return { setup: SETUPS[setup], load, clients: Number(clients) };
-});
-const systems = (await Promise.all(values.peers.split(',').map(systemsOf))).flat();
+const rows = options.rows.map((row) => ({ ...row, clients: row.clients ?? options.clients }));
+const systems = (await Promise.all(options.peers.map(systemsOf))).flat();
 const clusters: CapacityCluster[] = [];
 // Apache's daemons would outlive this process, and only a regular exit removes the testbeds.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stopClusters().finally(() => process.exit(1)));
 
 for (const setup of new Set(rows.map(({ setup }) => setup))) await measureSetup(setup);
 
+/** Parses SETUP:LOAD, or SETUP:LOAD:CLIENTS. */
+function parseRow(text: string): { setup: CapacitySetup; load: string; clients: number | undefined } {
+  const [setup = '', load = '', clients] = text.split(':');
+  return {
+    setup: SETUPS[oneOf(Object.keys(SETUPS))(setup)]!,
+    load: oneOf(LOADS)(load),
+    clients: clients === undefined ? undefined : parseNumber(clients),
+  };
+}
+
 /** The columns for one name of `--peers`. */
 async function systemsOf(text: string): Promise<CapacitySystem[]> {
   const { name, checkout = THIS_CHECKOUT, nodeVersion } = parseSystemName(text);
   if (nodeVersion !== undefined) throw new Error(`--peers: ${text} is not supported by this benchmark`);
-  const settings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
+  const settings = options.define;
   const system = { name, checkout, isApache: name === 'apache', settings };
   if (system.isApache || !(await hasWorkers(checkout))) return [system];
-  return values.workers.split(',').map((workers) => ({
+  return options.workers.map((workers) => ({
     ...system,
     name: `${name}, ${workers} workers`,
-    settings: { ...settings, [WORKERS_KEY]: workers },
+    settings: { ...settings, [WORKERS_KEY]: String(workers) },
   }));
 }
 
@@ -99,13 +103,13 @@ async function measureSetup(setup: CapacitySetup): Promise<void> {
       clusters.push(cluster);
       const generator = await startCapacityGenerator(testbed, {
         namenodes: cluster.namenodes.map(({ rpc }) => rpc),
-        clients: numberOption(values, 'clients'),
-        datanodes: numberOption(values, 'datanodes'),
+        clients: options.clients,
+        datanodes: options.datanodes,
         usesTokens: setup.isProduction,
       });
       subjects.push({ name: system.name, cluster, generator });
-      await measureRound(subjects[at]!, `fill ${values.files}`);
-      await measureRound(subjects[at]!, `mix ${values['warm-up']}`);
+      await measureRound(subjects[at]!, `fill ${options.files}`);
+      await measureRound(subjects[at]!, `mix ${options['warm-up']}`);
       if (setup.isProduction && statSync(auditLogOf(testbed)).size === 0)
         throw new Error(`${system.name} writes no audit log`);
     }
@@ -127,10 +131,10 @@ async function measureRow(
     subjects.map(({ name }) => name),
   );
   const figures = Object.entries(FIGURES).filter(([key]) => setup.isReplicated || key !== 'othersUs');
-  for (const subject of subjects) await warmUp(subject, load, numberOption(values, 'seconds'), clients);
-  for (let count = 0; count < numberOption(values, 'rounds'); count++) {
+  for (const subject of subjects) await warmUp(subject, load, options.seconds, clients);
+  for (let count = 0; count < options.rounds; count++) {
     for (const subject of subjects) {
-      const round = await measureRound(subject, `${load} ${values.seconds} ${clients}`);
+      const round = await measureRound(subject, `${load} ${options.seconds} ${clients}`);
       for (const [key, title] of figures) table.record(title, subject.name, [round[key as keyof CapacityRound]]);
     }
   }

@@ -1,12 +1,11 @@
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { type FakeDatanode, startFakeDatanodes } from '../fake-datanodes/index.js';
 import { RpcLoadGenerator } from '../load/index.js';
 import { expectTrueReply, makeFilesWithBlocks, mkdirsCall } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseNumber, parseOptions } from '../options/index.js';
 import {
   cpuMs,
   type QuorumDaemon,
@@ -23,11 +22,9 @@ import { markdownTable, median } from '../report/index.js';
  * Does a group's CPU time for a new file grow with the number of groups? Each group makes the same number of files with one
  * block and three replicas. The datanodes decide with their real code who gets which report.
  */
-const { values } = parseArgs({
-  options: { files: { type: 'string', default: '2000' }, groups: { type: 'string', default: '1,2,4,8' } },
-});
+const options = parseOptions({ files: option.number(2000), groups: option.list('1,2,4,8', parseNumber) });
 /** For each group and turn. */
-const FILES = numberOption(values, 'files');
+const FILES = options.files;
 const WARM_UP_TURNS = 3;
 const TURNS = 4;
 const REPLICAS = 3;
@@ -45,7 +42,7 @@ const rows = [
     'reported replicas for a file, per group',
   ],
 ];
-for (const count of values.groups.split(',').map(Number)) {
+for (const count of options.groups) {
   process.stderr.write(`${count} groups\n`);
   await withScratchDirectory('divided-reports', async (scratch) => {
     const layout = ['--dir', join(scratch, 'cluster'), '--nameservices', `${count}`, '--datanodes', '0'];

@@ -2,7 +2,6 @@ import { mkdirSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection, RpcLoadGenerator, type RpcWorkload } from '../load/index.js';
 import {
@@ -16,7 +15,7 @@ import {
   mkdirsCall,
   renameCall,
 } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   cpuMs,
   pinToCores,
@@ -37,10 +36,8 @@ import { Comparison } from '../report/index.js';
  * one. Then calls that reach the wrong nameservice, a rename between the two and a move are compared with Apache's Router
  * in front of two Apache clusters. The CPU time is that of all namenodes and the Router.
  */
-const { values } = parseArgs({
-  options: { count: { type: 'string', default: '100000' }, 'no-apache': { type: 'boolean', default: false } },
-});
-const COUNT = numberOption(values, 'count');
+const options = parseOptions({ count: option.number(100_000), 'no-apache': option.flag() });
+const COUNT = options.count;
 const TURNS = 5;
 const RENAMES = 1000;
 /** Apache copies the files, which takes much longer than a move. */
@@ -92,7 +89,7 @@ await withScratchDirectory('federation', async (scratch) => {
     await compare(['one group', 'two groups'], [one, two], COUNT);
 
     const forwarded = { clients: [[await open(near), '/far/forwarded'] as const], daemons: both };
-    if (values['no-apache'])
+    if (options['no-apache'])
       await compare(
         ['one group', 'forwarded'],
         [{ ...one, clients: [[await open(single), '/again']] }, forwarded],

@@ -1,9 +1,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { clearDirectoryAndAwaitDeletion, FAST_DELETION_SETTINGS } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -22,15 +21,13 @@ import { markdownTable, median, type RoundResults, resultsTable, resultsToJson }
  * local mode, with one namenode and three datanodes with three replicas. The peers alternate in each round, after a
  * warm-up. A second table shows the CPU time of the datanodes and of the job. All processes may use both cores.
  */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    files: { type: 'string', default: '4' },
-    megabytes: { type: 'string', default: '256' },
-    rounds: { type: 'string', default: '3' },
-    partitions: { type: 'string', default: '1000' },
-    json: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  files: option.number(4),
+  megabytes: option.number(256),
+  rounds: option.number(3),
+  partitions: option.number(1000),
+  json: option.flag(),
 });
 const REPLICAS = 3;
 const OPERATIONS = ['write', 'read'] as const;
@@ -46,13 +43,13 @@ interface Cost {
 }
 
 const python = await sparkPython();
-const megabytes = numberOption(values, 'files') * numberOption(values, 'megabytes');
+const megabytes = options.files * options.megabytes;
 const properties = { 'dfs.replication': String(REPLICAS), ...FAST_DELETION_SETTINGS };
 await withAllSystemsRunning(
-  { peers: values.peers.split(','), datanodes: REPLICAS, cores: SERVER_AND_LOAD_CORES, properties },
+  { peers: options.peers, datanodes: REPLICAS, cores: SERVER_AND_LOAD_CORES, properties },
   async (peers) => {
     const sides = peers.map((peer) => ({ peer, write: [] as Cost[], read: [] as Cost[] }));
-    for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
+    for (let round = 0; round <= options.rounds; round++) {
       for (const side of sides) {
         const freeMemory = preparePageCacheMemory(REPLICAS * megabytes + SPARE_MEGABYTES);
         for (const operation of OPERATIONS) side[operation].push(await testDfsIo(side.peer, operation));
@@ -78,7 +75,7 @@ await withAllSystemsRunning(
       ]),
     );
     const costTable = markdownTable([['CPU seconds of TestDFSIO', 'the datanodes', 'the job'], ...costs]);
-    process.stdout.write(values.json ? resultsToJson(results) : resultsTable('whole jobs', results) + costTable);
+    process.stdout.write(options.json ? resultsToJson(results) : resultsTable('whole jobs', results) + costTable);
   },
 );
 
@@ -94,7 +91,7 @@ async function testDfsIo(peer: BenchmarkedSystem, operation: Operation): Promise
   await runProgram('java', [
     ...['-Xmx1g', '-cp', classes, 'org.apache.hadoop.fs.TestDFSIO'],
     ...['-D', `hadoop.tmp.dir=${scratch}/mapreduce`, '-D', `mapreduce.jobtracker.staging.root.dir=${scratch}/staging`],
-    ...[`-${operation}`, '-nrFiles', values.files, '-size', `${values.megabytes}MB`, '-resFile', result],
+    ...[`-${operation}`, '-nrFiles', `${options.files}`, '-size', `${options.megabytes}MB`, '-resFile', result],
   ]);
   const rate = /Throughput mb\/sec: ([\d.]+)/.exec(readFileSync(result, 'utf8'))?.[1];
   if (rate === undefined) throw new Error(`TestDFSIO reports no throughput in ${result}`);
@@ -108,9 +105,9 @@ async function testDfsIo(peer: BenchmarkedSystem, operation: Operation): Promise
 /** For each peer, the rates of all rounds. */
 async function spark(peers: readonly BenchmarkedSystem[]): Promise<RoundResults[]> {
   const roots = peers.map(({ rpc }) => `hdfs://${rpc}/spark`);
-  const output = await runProgram(python, [PARTITIONS, values.partitions, values.rounds, ...roots]);
+  const output = await runProgram(python, [PARTITIONS, `${options.partitions}`, `${options.rounds}`, ...roots]);
   const durationsMs = JSON.parse(output.trim().split('\n').at(-1)!) as Record<Operation, number>[][];
-  const rate = (ms: number): number => (1000 * numberOption(values, 'partitions')) / ms;
+  const rate = (ms: number): number => (1000 * options.partitions) / ms;
   return durationsMs.map(
     (rounds) =>
       new Map(

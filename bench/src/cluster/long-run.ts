@@ -4,11 +4,10 @@ import { appendFileSync, existsSync, mkdirSync, readdirSync, readFileSync, write
 import { loadavg } from 'node:os';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import type { DfsClient } from '@rfs/client/dfs';
 import { findClientConfig, openClient } from '@rfs/client/environment';
 import { countOpenDescriptors } from '@rfs/testing/cluster';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import { anonymousMemoryMb, readClusterDescription, readMetrics, sleep } from '../peers/index.js';
 import { markdownTable, median, renderLineChart } from '../report/index.js';
 
@@ -18,16 +17,14 @@ import { markdownTable, median, renderLineChart } from '../report/index.js';
  * probe writes, reads and deletes small files. `--dir` keeps the samples. After an interruption, the remaining minutes run
  * on a new cluster. When none remain, the program only prints its table and draws its chart.
  */
-const { values } = parseArgs({
-  options: {
-    dir: { type: 'string' },
-    minutes: { type: 'string', default: '120' },
-    seed: { type: 'string', default: '0' },
-    chart: { type: 'string' },
-  },
+const options = parseOptions({
+  dir: option.optional(),
+  minutes: option.number(120),
+  seed: option.number(0, 0),
+  chart: option.optional(),
 });
-if (values.dir === undefined) throw new Error('--dir DIRECTORY is missing; it keeps the samples');
-const DIRECTORY = resolve(values.dir);
+if (options.dir === undefined) throw new Error('--dir DIRECTORY is missing; it keeps the samples');
+const DIRECTORY = resolve(options.dir);
 const SAMPLES = join(DIRECTORY, 'samples.jsonl');
 const WORKLOAD = resolve(import.meta.dirname, '../../../tools/testing/clients/mixed/workload.sh');
 const PROBE_PATH = '/mixed/probe';
@@ -48,14 +45,14 @@ mkdirSync(DIRECTORY, { recursive: true });
 const samples = (existsSync(SAMPLES) ? readFileSync(SAMPLES, 'utf8').split('\n').slice(0, -1) : []).map(
   (line) => JSON.parse(line) as Sample,
 );
-const remainingMinutes = numberOption(values, 'minutes') - samples.length;
+const remainingMinutes = options.minutes - samples.length;
 if (remainingMinutes > 0) await runWorkload(remainingMinutes);
 report();
 
 async function runWorkload(minutes: number): Promise<void> {
   const before = new Set(readdirSync(DIRECTORY));
   // The workload goes on for a moment after the last sample, because it ends by deleting everything.
-  const workload = spawn('bash', [WORKLOAD, values.seed, `${minutes + 0.2}m`], {
+  const workload = spawn('bash', [WORKLOAD, `${options.seed}`, `${minutes + 0.2}m`], {
     env: { ...process.env, TMPDIR: DIRECTORY },
     stdio: ['ignore', process.stderr, process.stderr],
     detached: true,
@@ -94,7 +91,7 @@ async function sample(cluster: string, minutes: number): Promise<void> {
     const kills = readFileSync(join(DIRECTORY, cluster, 'steps'), 'utf8').match(/^\S+ \w+ killed /gm)?.length ?? 0;
     samples.push({ cluster, kills, failedProbes, figures });
     appendFileSync(SAMPLES, `${JSON.stringify(samples.at(-1))}\n`);
-    process.stderr.write(`minute ${samples.length} of ${values.minutes}\n`);
+    process.stderr.write(`minute ${samples.length} of ${options.minutes}\n`);
   }
   client.close();
 }
@@ -134,7 +131,7 @@ function report(): void {
     lines: Object.keys(subjects).map((name) => ({ name, values: samples.map(({ figures }) => figures[unit]![name]!) })),
   }));
   const restarts = samples.flatMap(({ cluster }, at) => (at > 0 && cluster !== samples[at - 1]!.cluster ? [at] : []));
-  if (values.chart !== undefined) writeFileSync(values.chart, renderLineChart(panels, 'minutes', restarts));
+  if (options.chart !== undefined) writeFileSync(options.chart, renderLineChart(panels, 'minutes', restarts));
   const edges = [0, 1, 2, 3, 4].map((quarter) => Math.round((samples.length * quarter) / 4));
   const quarters = edges.slice(1).map((end, at) => [edges[at]!, end] as const);
   const rows = panels.flatMap(({ unit, lines }) =>

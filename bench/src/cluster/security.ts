@@ -2,14 +2,13 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { requireAddress } from '@rfs/base/address';
 import { clientOptions, loadConfig, readConfigDirectory } from '@rfs/base/config';
 import { FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { Credentials, callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
 import { summarizeLatencies } from '../load/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import { cpuMs, measureEachSystem, runProgram, SERVER_AND_LOAD_CORES, sleep } from '../peers/index.js';
 import { markdownTable } from '../report/index.js';
 
@@ -24,30 +23,28 @@ const CALLS_IN_FLIGHT = 16;
 const MAX_OPEN_LOGINS = 200;
 const random = systemRandom();
 
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    /** How long each figure is measured, after a warm-up of the same length. */
-    seconds: { type: 'string', default: '5' },
-    logins: { type: 'string', default: '1000' },
-    /** These make the program one of its own child processes. The library reads its environment only once. */
-    task: { type: 'string' },
-    rpc: { type: 'string', default: '' },
-    conf: { type: 'string', default: '' },
-    protection: { type: 'string', default: 'authentication' },
-    pid: { type: 'string', default: '0' },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  /** How long each figure is measured, after a warm-up of the same length. */
+  seconds: option.number(5),
+  logins: option.number(1000),
+  /** These make the program one of its own child processes. The library reads its environment only once. */
+  task: option.optional(),
+  rpc: option.text(''),
+  conf: option.text(''),
+  protection: option.text('authentication'),
+  pid: option.number(0, 0),
 });
-const lastsMs = numberOption(values, 'seconds') * 1000;
+const lastsMs = options.seconds * 1000;
 const TASKS: Record<string, () => Promise<string[]>> = { calls, logins, latency };
 
-if (values.task === undefined) await main();
-else process.stdout.write(JSON.stringify(await TASKS[values.task]?.()));
+if (options.task === undefined) await main();
+else process.stdout.write(JSON.stringify(await TASKS[options.task]?.()));
 
 async function main(): Promise<void> {
   const rates = [['getFileInfo', 'calls/s', 'server CPU µs/call']];
   const floods = [['logins', 'logins/s', 'server CPU µs/login', 'other client p50 ms', 'p99 ms', 'longest ms']];
-  for (const name of values.peers.split(',')) {
+  for (const name of options.peers) {
     await measureEachSystem(
       { peers: [name], datanodes: 1, properties: {}, cores: SERVER_AND_LOAD_CORES },
       async ({ rpc, conf, namenodePid }) => {
@@ -74,7 +71,7 @@ async function main(): Promise<void> {
 }
 
 async function child(task: string, settings: Readonly<Record<string, string>>): Promise<string[]> {
-  const all = { task, seconds: values.seconds, logins: values.logins, ...settings };
+  const all = { task, seconds: options.seconds, logins: options.logins, ...settings };
   const args = Object.entries(all).map(([name, value]) => `--${name}=${value}`);
   return JSON.parse(await runProgram(process.execPath, [import.meta.filename, ...args])) as string[];
 }
@@ -82,17 +79,20 @@ async function child(task: string, settings: Readonly<Record<string, string>>): 
 /** Returns a function that opens a connection. */
 function connector(): () => ReconnectingRpcClient {
   const { username } = userInfo();
-  const sources = { xml: readConfigDirectory(values.conf), properties: { 'hadoop.rpc.protection': values.protection } };
+  const sources = {
+    xml: readConfigDirectory(options.conf),
+    properties: { 'hadoop.rpc.protection': options.protection },
+  };
   const credentials = Credentials.ofClient(
     loadConfig(clientOptions, { ...sources, system: { 'user.name': username } }),
   );
-  const options = {
-    ...requireAddress(values.rpc),
+  const settings = {
+    ...requireAddress(options.rpc),
     user: credentials.user ?? username,
     credentials,
     protocol: protocols.client,
   };
-  return () => new ReconnectingRpcClient({ ...options, identity: new RpcClientIdentity(random), clock: systemClock });
+  return () => new ReconnectingRpcClient({ ...settings, identity: new RpcClientIdentity(random), clock: systemClock });
 }
 
 async function getStatus(client: ReconnectingRpcClient): Promise<void> {
@@ -103,9 +103,9 @@ async function getStatus(client: ReconnectingRpcClient): Promise<void> {
 /** Runs `work` twice, which returns how much it has done until the given time. Returns the rate and the server's cost of the second run. */
 async function measure(work: (untilMs: number) => Promise<number>): Promise<string[]> {
   await work(performance.now() + lastsMs);
-  const [startMs, usedMs] = [performance.now(), cpuMs(numberOption(values, 'pid'))];
+  const [startMs, usedMs] = [performance.now(), cpuMs(options.pid)];
   const count = await work(startMs + lastsMs);
-  const serverUs = (cpuMs(numberOption(values, 'pid')) - usedMs) * 1000;
+  const serverUs = (cpuMs(options.pid) - usedMs) * 1000;
   return [((count * 1000) / (performance.now() - startMs)).toFixed(0), (serverUs / count).toFixed(1)];
 }
 
@@ -130,7 +130,7 @@ function logins(): Promise<string[]> {
     const open = new Set<Promise<unknown>>();
     let begun = 0;
     for (; performance.now() < untilMs; await sleep(1)) {
-      const due = ((performance.now() - startMs) * numberOption(values, 'logins')) / 1000;
+      const due = ((performance.now() - startMs) * options.logins) / 1000;
       for (; begun < due && open.size < MAX_OPEN_LOGINS; begun++) {
         const client = connect();
         const login: Promise<unknown> = getStatus(client).then(() => open.delete(login) && client.close());

@@ -1,6 +1,5 @@
 import { userInfo } from 'node:os';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { seededRandom } from '@rfs/base/system';
 import {
   type LocatedBlockProto,
@@ -12,7 +11,7 @@ import {
 import { protocols } from '@rfs/protocol/rpc';
 import { connectToDatanode, locateFirstBlock } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import { type BenchmarkedSystem, cpuMs, SERVER_AND_LOAD_CORES, sleep, withAllSystemsRunning } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 
@@ -20,17 +19,15 @@ import { Comparison } from '../report/index.js';
  * What does compression at rest save, and what does it cost? One datanode has the same log as a plain and as a compressed
  * replica, and one client reads them in turns. Then the client reads while the datanode compresses at its usual rate.
  */
-const { values } = parseArgs({
-  options: {
-    /** The length of the log, at most one block. */
-    megabytes: { type: 'string', default: '64' },
-    /** The duration of each measurement in a round. */
-    seconds: { type: 'string', default: '1' },
-    rounds: { type: 'string', default: '3' },
-  },
+const options = parseOptions({
+  /** The length of the log, at most one block. */
+  megabytes: option.number(64),
+  /** The duration of each measurement in a round. */
+  seconds: option.number(1),
+  rounds: option.number(3),
 });
 const MB = 1024 * 1024;
-const LENGTH_BYTES = numberOption(values, 'megabytes') * MB;
+const LENGTH_BYTES = options.megabytes * MB;
 const SHORT_BYTES = 4096;
 const { username } = userInfo();
 const random = seededRandom(1);
@@ -60,7 +57,7 @@ async function measure(peer: BenchmarkedSystem): Promise<void> {
   atRest.record('space, MB', 'plain', [replicas[0]!.storedBytes / MB]);
   atRest.record('space, MB', 'compressed', [replicas[1]!.storedBytes / MB]);
   const meanwhile = new Comparison('a plain read, µs', ['alone', 'beside a compression']);
-  for (let round = 0; round < numberOption(values, 'rounds'); round++) {
+  for (let round = 0; round < options.rounds; round++) {
     for (const [name, block] of Object.entries({ plain, compressed })) {
       const { cpuUs } = await reads(peer, block, LENGTH_BYTES);
       atRest.record("the datanode's CPU time per GB, s", name, [cpuUs / 1e6 / (LENGTH_BYTES / 1024 / MB)]);
@@ -88,7 +85,7 @@ async function reads(
   { datanodePids: [pid] }: BenchmarkedSystem,
   block: LocatedBlockProto,
   lengthBytes: number,
-  during: Promise<void> = sleep(1000 * numberOption(values, 'seconds')),
+  during: Promise<void> = sleep(1000 * options.seconds),
 ): Promise<Reads> {
   let isRunning = true;
   const ended = during.finally(() => {

@@ -5,12 +5,11 @@ import { userInfo } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
-import { parseArgs } from 'node:util';
 import { ErasureCoder } from '@rfs/client/erasure-coder';
 import { type ErasureCodingPolicy, requiredDatanodeCount, SYSTEM_EC_POLICIES } from '@rfs/protocol/erasure-coding';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -27,26 +26,24 @@ import { median, resultsTable, resultsToJson } from '../report/index.js';
  * all others counts until the lost internal blocks are back. There, Apache and Hadoop's client have ISA-L (Debian's
  * libisal2). The coder alone is compared with Hadoop's Java coder, because neither needs a C compiler.
  */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    policy: { type: 'string', default: 'RS-6-3-1024k' },
-    megabytes: { type: 'string', default: '1024' },
-    rounds: { type: 'string', default: '3' },
-    json: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  policy: option.text('RS-6-3-1024k'),
+  megabytes: option.number(1024),
+  rounds: option.number(3),
+  json: option.flag(),
 });
 const MB = 1024 * 1024;
 const CODER_STRIPES = 50;
 /** The first one warms up. */
 const KILLS = 2;
 const java = (name: string) => resolve(import.meta.dirname, `../../java/${name}.java`);
-const policy = SYSTEM_EC_POLICIES.find(({ name, codec }) => name === values.policy && codec === 'rs');
-if (policy === undefined) throw new Error(`--policy: ${values.policy} is no built-in Reed-Solomon policy`);
+const policy = SYSTEM_EC_POLICIES.find(({ name, codec }) => name === options.policy && codec === 'rs');
+if (policy === undefined) throw new Error(`--policy: ${options.policy} is no built-in Reed-Solomon policy`);
 
 const results = await measureEachSystem(
   {
-    peers: values.peers.split(','),
+    peers: options.peers,
     datanodes: requiredDatanodeCount(policy) + KILLS,
     cores: SERVER_AND_LOAD_CORES,
     properties: {
@@ -66,7 +63,7 @@ const results = await measureEachSystem(
     return figures;
   },
 );
-process.stdout.write(values.json ? resultsToJson(results) : resultsTable(`${policy.name}, MB/s`, results));
+process.stdout.write(options.json ? resultsToJson(results) : resultsTable(`${policy.name}, MB/s`, results));
 
 /** The medians of the rounds. One more round warms up. Each leaves its file in a directory of its own. */
 async function writeAndRead(peer: BenchmarkedSystem): Promise<Map<string, number>> {
@@ -77,12 +74,12 @@ async function writeAndRead(peer: BenchmarkedSystem): Promise<Map<string, number
   const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const responses = createInterface(stdout)[Symbol.asyncIterator]();
   const rates = { write: [] as number[], read: [] as number[] };
-  for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
+  for (let round = 0; round <= options.rounds; round++) {
     for (const operation of ['write', 'read'] as const) {
       const startMs = performance.now();
-      stdin.write(`hdfs://${peer.rpc}/${round} ${operation} 1 ${values.megabytes}\n`);
+      stdin.write(`hdfs://${peer.rpc}/${round} ${operation} 1 ${options.megabytes}\n`);
       if ((await responses.next()).done) throw new Error(`Hadoop's client could not ${operation} at ${peer.name}`);
-      if (round > 0) rates[operation].push((1000 * numberOption(values, 'megabytes')) / (performance.now() - startMs));
+      if (round > 0) rates[operation].push((1000 * options.megabytes) / (performance.now() - startMs));
     }
   }
   stdin.end();

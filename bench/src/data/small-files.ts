@@ -2,8 +2,7 @@ import { spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
-import { parseArgs } from 'node:util';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -19,14 +18,12 @@ import { Comparison } from '../report/index.js';
  * What does a file of 4 KB with three replicas cost the servers? Hadoop's client writes and reads with 16 threads. The peers take
  * turns, and all processes may use all cores. The last line has the cost of a replica in bench/block-floor.mjs.
  */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs,rfs@26' },
-    rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '10' },
-    /** Both peers get faster for about this many files. */
-    'warm-up': { type: 'string', default: '10000' },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs,rfs@26', String),
+  rounds: option.number(3),
+  seconds: option.number(10),
+  /** Both peers get faster for about this many files. */
+  'warm-up': option.number(10_000, 0),
 });
 
 const JAVA = resolve(import.meta.dirname, '../../java/SmallFiles.java');
@@ -44,7 +41,7 @@ type Client = (peer: BenchmarkedSystem, operation: Operation) => Promise<number>
 type Round = Record<'rate' | 'namenode' | 'datanodes' | 'servers' | (typeof THREAD_KINDS)[number], number>;
 
 const choice = {
-  peers: values.peers.split(','),
+  peers: options.peers,
   datanodes: 3,
   cores: SERVER_AND_LOAD_CORES,
   properties: { 'dfs.replication': '3' },
@@ -54,7 +51,7 @@ await withAllSystemsRunning(choice, async (peers) => {
   const { stdin, stdout } = spawn('java', args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const lines = createInterface(stdout)[Symbol.asyncIterator]();
   const client: Client = async (peer, operation) => {
-    stdin.write(`${operation} hdfs://${peer.rpc}/small ${values.seconds}\n`);
+    stdin.write(`${operation} hdfs://${peer.rpc}/small ${options.seconds}\n`);
     const { done, value } = await lines.next();
     if (done) throw new Error(`Hadoop's client could not ${operation} at ${peer.name}`);
     return Number(value);
@@ -68,7 +65,7 @@ async function compare(peers: readonly BenchmarkedSystem[], client: Client): Pro
   const [rates, costs] = [new Comparison('files/s', names), new Comparison('CPU time per file, µs', names)];
   for (const operation of OPERATIONS) {
     await warmUp(peers, operation, client);
-    for (let round = 0; round < numberOption(values, 'rounds'); round++) {
+    for (let round = 0; round < options.rounds; round++) {
       for (const peer of peers) {
         const figures = await measure(peer, operation, client);
         rates.record(operation, peer.name, [figures.rate]);
@@ -85,7 +82,7 @@ async function compare(peers: readonly BenchmarkedSystem[], client: Client): Pro
 /** The peers take turns here too. V8 discards compiled code in an idle process, so all must have waited equally long. */
 async function warmUp(peers: readonly BenchmarkedSystem[], operation: Operation, client: Client): Promise<void> {
   const files = peers.map(() => 0);
-  while (Math.min(...files) < numberOption(values, 'warm-up', 0)) {
+  while (Math.min(...files) < options['warm-up']) {
     for (const [at, peer] of peers.entries()) files[at]! += await client(peer, operation);
   }
 }

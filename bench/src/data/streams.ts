@@ -6,12 +6,11 @@ import { join, resolve } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
 import type { Writable } from 'node:stream';
-import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { readFirstBlock, writeSingleBlockFile } from '../blocks/index.js';
 import { LoadConnection } from '../load/index.js';
 import { clearDirectoryAndAwaitDeletion, FAST_DELETION_SETTINGS } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { oneOf, option, parseNumber, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -29,16 +28,14 @@ import { Comparison } from '../report/index.js';
  * datanode need for it? The peers take turns, and all processes may use all cores. The data stays in the page cache, so
  * this measures the data path and not the disk.
  */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    clients: { type: 'string', default: 'own,hadoop,go' },
-    streams: { type: 'string', default: '1,4,16,64' },
-    /** All streams of a run together. */
-    megabytes: { type: 'string', default: '1024' },
-    rounds: { type: 'string', default: '3' },
-    properties: { type: 'string', multiple: true, default: [] },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  clients: option.list('own,hadoop,go', oneOf(['own', 'hadoop', 'go'])),
+  streams: option.list('1,4,16,64', parseNumber),
+  /** All streams of a run together. */
+  megabytes: option.number(1024),
+  rounds: option.number(3),
+  define: option.settings(),
 });
 const JAVA = resolve(import.meta.dirname, '../../java/Streams.java');
 /** tools/testing/clients/native/go_hdfs.sh installs it. */
@@ -61,20 +58,19 @@ interface Measure {
   readonly clientSecondsPerGb: number;
 }
 
-const clients: Readonly<Record<string, Client>> = { own, hadoop, go };
+const clients = { own, hadoop, go };
 const scratch = mkdtempSync(join(tmpdir(), 'rfs-bench-streams-'));
-const properties = Object.fromEntries(values.properties.map((text) => text.split('=', 2) as [string, string]));
 let java: { readonly pid: number; readonly requests: Writable; readonly responses: AsyncIterator<string> } | undefined;
 try {
   await withAllSystemsRunning(
     {
-      peers: values.peers.split(','),
+      peers: options.peers,
       datanodes: 1,
       cores: SERVER_AND_LOAD_CORES,
       properties: {
         'dfs.replication': '1',
         ...FAST_DELETION_SETTINGS,
-        ...properties,
+        ...options.define,
       },
     },
     measureAll,
@@ -88,15 +84,15 @@ async function measureAll(peers: readonly BenchmarkedSystem[]): Promise<void> {
   for (const peer of peers) await clearDirectoryAndAwaitDeletion(peer, DIRECTORY);
   const names = peers.map(({ name }) => name);
   const [rates, costs] = [new Comparison('MB/s', names), new Comparison('CPU time per GB, s', names)];
-  for (const client of values.clients.split(',')) {
-    for (const streams of values.streams.split(',').map(Number)) {
-      const megabytes = Math.ceil(numberOption(values, 'megabytes') / streams);
+  for (const client of options.clients) {
+    for (const streams of options.streams) {
+      const megabytes = Math.ceil(options.megabytes / streams);
       process.stderr.write(`${client}, ${streams} streams\n`);
-      for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
+      for (let round = 0; round <= options.rounds; round++) {
         for (const peer of peers) {
-          const freeMemory = preparePageCacheMemory(numberOption(values, 'megabytes') + SPARE_MEGABYTES);
+          const freeMemory = preparePageCacheMemory(options.megabytes + SPARE_MEGABYTES);
           for (const operation of ['write', 'read'] as const) {
-            const measure = await measureOnce(peer, clients[client] as Client, operation, streams, megabytes);
+            const measure = await measureOnce(peer, clients[client], operation, streams, megabytes);
             // The first round warms both sides up.
             if (round === 0) continue;
             const row = `${client}: ${operation} ${streams}`;

@@ -3,7 +3,6 @@ import { readdirSync, rmSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { clientOptions, loadConfig, readConfigDirectory } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
@@ -12,7 +11,7 @@ import { Credentials } from '@rfs/protocol/rpc';
 import { killHard, ProcessCluster, runRfs, until } from '@rfs/testing/cluster';
 import { S3Client, WebHdfsClient } from '../http/index.js';
 import { FAST_DELETION_SETTINGS } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { oneOf, option, parseOptions } from '../options/index.js';
 import { cpuSecondsByThread } from '../peers/index.js';
 import { markdownTable } from '../report/index.js';
 
@@ -21,24 +20,22 @@ import { markdownTable } from '../report/index.js';
  * CPU time, the process can keep almost seven cores busy. Two cores are enough to see that. Each load runs twice, and
  * the first run warms up.
  */
-const { values } = parseArgs({
-  options: {
-    workers: { type: 'string', default: '8' },
-    streams: { type: 'string', default: '16' },
-    /** Of each stream. */
-    megabytes: { type: 'string', default: '24' },
-    loads: { type: 'string', default: 'plain,secure,reconstruction' },
-  },
+const options = parseOptions({
+  workers: option.number(8, 0),
+  streams: option.number(16),
+  /** Of each stream. */
+  megabytes: option.number(24),
+  loads: option.list('plain,secure,reconstruction', oneOf(['plain', 'secure', 'reconstruction'])),
 });
 const MB = 1024 * 1024;
 const POLICY = 'XOR-2-1-1024k';
 /** Reading is cheap, so each file is read this often. */
 const READS = 3;
-const [streams, megabytes] = [numberOption(values, 'streams'), numberOption(values, 'megabytes')];
+const { streams, megabytes } = options;
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 const user = userInfo().username;
 const rows = [
-  [`${values.workers} workers, ${streams} streams`, 'MB/s', 'CPU s/GB', 'busiest thread %', 'main thread %'],
+  [`${options.workers} workers, ${streams} streams`, 'MB/s', 'CPU s/GB', 'busiest thread %', 'main thread %'],
 ];
 
 /** One way to write and read a file. `read` returns the number of bytes. */
@@ -47,7 +44,7 @@ interface Files {
   read(path: string): Promise<number>;
 }
 
-const LOADS: Readonly<Record<string, () => Promise<void>>> = {
+const LOADS: Readonly<Record<(typeof options.loads)[number], () => Promise<void>>> = {
   plain: () =>
     onCluster(['--s3'], async (cluster, client) => {
       const { datanodes, s3 } = cluster.description;
@@ -79,7 +76,7 @@ const LOADS: Readonly<Record<string, () => Promise<void>>> = {
   reconstruction: () => onCluster(['--datanodes', '3'], reconstruct),
 };
 
-for (const load of values.loads.split(',')) await (LOADS[load] as () => Promise<void>)();
+for (const load of options.loads) await LOADS[load]();
 process.stdout.write(markdownTable(rows));
 
 async function onCluster(
@@ -88,8 +85,8 @@ async function onCluster(
 ): Promise<void> {
   const properties = {
     ...FAST_DELETION_SETTINGS,
-    'rfs.datanode.workers': values.workers,
-    'rfs.s3.workers': values.workers,
+    'rfs.datanode.workers': String(options.workers),
+    'rfs.s3.workers': String(options.workers),
     'dfs.namenode.ec.system.default.policy': POLICY,
     // All streams of a reconstruction run at the same time.
     'dfs.datanode.ec.reconstruction.threads': streams,

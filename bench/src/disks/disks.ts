@@ -1,6 +1,5 @@
 import process from 'node:process';
-import { parseArgs } from 'node:util';
-import { numberOption, oneOf } from '../options/index.js';
+import { oneOf, option, parseOptions } from '../options/index.js';
 import { parseSystemName } from '../peers/index.js';
 import { Comparison, formatFigure, isDuration, median } from '../report/index.js';
 import type { HadoopSettings } from './cluster.js';
@@ -10,18 +9,19 @@ import { Testbed } from './testbed.js';
 import { DISK_WORKLOADS, type DiskBenchPlan, type DiskWorkloadName } from './workloads.js';
 
 /** How much does a datanode get out of a disk, with a cold cache? bench/results/disks.md describes the method and the options. */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    rows: { type: 'string', default: 'hflush,pread,parquet,sequential,hsync,restart,equal,slow' },
-    disk: { type: 'string', default: 'hdd' },
-    fs: { type: 'string', default: 'ext4' },
-    'readahead-kb': { type: 'string', default: '128' },
-    rounds: { type: 'string', default: '3' },
-    seconds: { type: 'string', default: '10' },
-    replicas: { type: 'string', default: '200000' },
-    define: { type: 'string', short: 'D', multiple: true, default: [] },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', parseSystemName),
+  rows: option.list(
+    'hflush,pread,parquet,sequential,hsync,restart,equal,slow',
+    oneOf(Object.keys(DISK_WORKLOADS) as DiskWorkloadName[]),
+  ),
+  disk: option.value('hdd', oneOf(['hdd', 'cloud'])),
+  fs: option.value('ext4', oneOf(['ext4', 'xfs'])),
+  'readahead-kb': option.number(128, 0),
+  rounds: option.number(3),
+  seconds: option.number(10),
+  replicas: option.number(200_000),
+  define: option.settings(),
 });
 const DISKS = {
   hdd: HARD_DISK_SPEED,
@@ -37,14 +37,12 @@ interface Measurement {
   readonly figures: number[];
 }
 
-const peers = values.peers.split(',').map(parseSystemName);
-const rows = values.rows.split(',').map((row) => oneOf('rows', row, Object.keys(DISK_WORKLOADS) as DiskWorkloadName[]));
-const disk = DISKS[oneOf('disk', values.disk, ['hdd', 'cloud'])];
+const { peers, rows } = options;
+const disk = DISKS[options.disk];
 const fileSystem = {
-  type: oneOf('fs', values.fs, ['ext4', 'xfs']),
-  readaheadKb: numberOption(values, 'readahead-kb', 0),
+  type: options.fs,
+  readaheadKb: options['readahead-kb'],
 };
-const defined: HadoopSettings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
 if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
 // Only a regular exit removes the testbed.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
@@ -60,13 +58,13 @@ process.stdout.write(resultTable());
 
 function planFor(peer: string): DiskBenchPlan {
   const candidatesOf = (row: DiskWorkloadName): readonly HadoopSettings[] =>
-    peer === 'apache' && values.define.length === 0 ? DISK_WORKLOADS[row].apache : [defined];
+    peer === 'apache' && Object.keys(options.define).length === 0 ? DISK_WORKLOADS[row].apache : [options.define];
   return {
     disk,
     fileSystem,
-    rounds: numberOption(values, 'rounds'),
-    seconds: numberOption(values, 'seconds'),
-    replicas: numberOption(values, 'replicas'),
+    rounds: options.rounds,
+    seconds: options.seconds,
+    replicas: options.replicas,
     runsOf<Name extends DiskWorkloadName>(offered: readonly Name[]) {
       const runs = new Map<string, { settings: HadoopSettings; rows: Name[] }>();
       for (const row of offered.filter((each) => rows.includes(each))) {
@@ -93,7 +91,7 @@ function planFor(peer: string): DiskBenchPlan {
 function resultTable(): string {
   const names = peers.map(({ name }) => name);
   const comparison = new Comparison(
-    `${values.disk}, ${fileSystem.type}, kernel readahead ${fileSystem.readaheadKb} KB`,
+    `${options.disk}, ${fileSystem.type}, kernel readahead ${fileSystem.readaheadKb} KB`,
     names,
   );
   for (const row of rows) {

@@ -2,9 +2,8 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { parseArgs } from 'node:util';
 import { RFS_PROGRAM_PATH } from '@rfs/testing/cluster';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   cpuMs,
   exitedChildrenCpuMs,
@@ -19,10 +18,8 @@ import { Comparison } from '../report/index.js';
  * How fast is one large file read and written through `rfs mount`, compared with `rfs fs`? They take turns.
  * All processes may use both cores. It needs /dev/fuse.
  */
-const { values } = parseArgs({
-  options: { megabytes: { type: 'string', default: '2048' }, rounds: { type: 'string', default: '3' } },
-});
-const megabytes = numberOption(values, 'megabytes');
+const options = parseOptions({ megabytes: option.number(2048), rounds: option.number(3) });
+const { megabytes } = options;
 
 await withScratchDirectory('mount', async (directory) => {
   const mounted = join(directory, 'mounted');
@@ -50,7 +47,7 @@ await withScratchDirectory('mount', async (directory) => {
     ] as const;
     const comparison = new Comparison(`${megabytes} MB`, ['rfs fs', 'the mount']);
     const spentMs = () => cpuMs(mount.pid as number) + exitedChildrenCpuMs();
-    for (let round = 0; round < numberOption(values, 'rounds'); round++) {
+    for (let round = 0; round < options.rounds; round++) {
       for (const [operation, client, command] of commands) {
         const [startMs, beforeMs] = [performance.now(), spentMs()];
         await runProgram('sh', ['-c', command]);

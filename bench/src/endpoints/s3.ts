@@ -1,9 +1,8 @@
 import { randomFillSync } from 'node:crypto';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { S3Client } from '../http/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedS3Server,
   cpuMs,
@@ -20,17 +19,15 @@ import { type RoundResults, resultsTable, resultsToJson } from '../report/index.
  * one core. The client has the other. Each figure is the median of the rounds after the first. The second table counts
  * the CPU time of the servers instead of the time on the clock, so other load on the machine changes it less.
  */
-const { values } = parseArgs({
-  options: {
-    weed: { type: 'string', default: 'weed' },
-    megabytes: { type: 'string', default: '512' },
-    /** The duration of a round of small requests. */
-    seconds: { type: 'string', default: '10' },
-    /** Only the rows that contain this text. */
-    only: { type: 'string', default: '' },
-    rounds: { type: 'string', default: '3' },
-    json: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  weed: option.text('weed'),
+  megabytes: option.number(512),
+  /** The duration of a round of small requests. */
+  seconds: option.number(10),
+  /** Only the rows that contain this text. */
+  only: option.text(''),
+  rounds: option.number(3),
+  json: option.flag(),
 });
 const MB = 1 << 20;
 const SMALL_BYTES = 4096;
@@ -39,7 +36,7 @@ const CONNECTIONS = 16;
 const OBJECTS = 1000;
 /** An entry of a listing is longer than this. */
 const MIN_ENTRY_BYTES = 100;
-const megabytes = numberOption(values, 'megabytes');
+const { megabytes } = options;
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 
 /** Each does some work in the directory `at`, and returns how much. */
@@ -61,13 +58,13 @@ const FIGURES: Readonly<Record<string, (client: S3Client, at: string) => Promise
     return OBJECTS * (await repeat(async () => expect((await client.send('GET', target)) > OBJECTS * MIN_ENTRY_BYTES)));
   },
 };
-const chosen = Object.entries(FIGURES).filter(([figure]) => figure.includes(values.only));
+const chosen = Object.entries(FIGURES).filter(([figure]) => figure.includes(options.only));
 
 pinToLoadCore();
 await withScratchDirectory('s3', async (directory) => {
   const peers: BenchmarkedS3Server[] = [];
   try {
-    peers.push(await startSeaweed(join(directory, 'seaweed'), values.weed));
+    peers.push(await startSeaweed(join(directory, 'seaweed'), options.weed));
     peers.push(await startRfsS3(join(directory, 'rfs')));
     await compare(peers);
   } finally {
@@ -88,7 +85,7 @@ async function compare(peers: readonly BenchmarkedS3Server[]): Promise<void> {
       (index) => putSmall(client, `stored/${index}`),
     );
   }
-  for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
+  for (let round = 0; round <= options.rounds; round++) {
     for (const [figure, work] of chosen) {
       for (const { peer, client } of sides) {
         const usedMs = (): number => peer.pids.reduce((sum, pid) => sum + cpuMs(pid), 0);
@@ -111,7 +108,7 @@ async function compare(peers: readonly BenchmarkedS3Server[]): Promise<void> {
   const memory = peers.map((peer) => `${peer.name} ${peakMemoryMb(peer.pids[0] as number).toFixed(0)} MB`).join(', ');
   const tables = [resultsTable('over S3', results('byClock')), resultsTable('by CPU time', results('byCpu'))];
   const text = `${tables.join('')}The most memory of the process that serves S3: ${memory}\n`;
-  process.stdout.write(values.json ? resultsToJson(results('byClock')) : text);
+  process.stdout.write(options.json ? resultsToJson(results('byClock')) : text);
 }
 
 function putSmall(client: S3Client, key: string): Promise<unknown> {
@@ -120,7 +117,7 @@ function putSmall(client: S3Client, key: string): Promise<unknown> {
 
 /** Repeats the work for one round, and returns how often. */
 function repeat(work: (index: number) => Promise<unknown>): Promise<number> {
-  const endMs = performance.now() + 1000 * numberOption(values, 'seconds');
+  const endMs = performance.now() + 1000 * options.seconds;
   return share(() => performance.now() < endMs, work);
 }
 

@@ -2,9 +2,8 @@ import { randomFillSync } from 'node:crypto';
 import { userInfo } from 'node:os';
 import { resolve } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { WebHdfsClient } from '../http/index.js';
-import { numberOption } from '../options/index.js';
+import { oneOf, option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   hadoopClassPath,
@@ -21,42 +20,39 @@ import { median, resultsTable, resultsToJson } from '../report/index.js';
  * Parquet does. With --secure, both peers have Kerberos, block tokens and HTTPS, the client has a delegation token, and
  * the seeks are left out.
  */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    megabytes: { type: 'string', default: '1024' },
-    rounds: { type: 'string', default: '3' },
-    files: { type: 'string', default: '10000' },
-    statuses: { type: 'string', default: '40000' },
-    seeks: { type: 'string', default: '3000' },
-    connections: { type: 'string', default: '32' },
-    only: { type: 'string', default: '' },
-    secure: { type: 'boolean', default: false },
-    json: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  megabytes: option.number(1024),
+  rounds: option.number(3),
+  files: option.number(10_000),
+  statuses: option.number(40_000),
+  seeks: option.number(3000),
+  connections: option.number(32),
+  only: option.list('status,stream,small,seek', oneOf(['status', 'stream', 'small', 'seek'])),
+  secure: option.flag(),
+  json: option.flag(),
 });
 const MB = 1 << 20;
 const SMALL_BYTES = 10_000;
 const SEEKS = resolve(import.meta.dirname, '../../java/WebHdfsSeeks.java');
 const USER = userInfo().username;
-const megabytes = numberOption(values, 'megabytes');
-const connections = numberOption(values, 'connections');
+const { megabytes, connections } = options;
 const piece = randomFillSync(Buffer.allocUnsafeSlow(MB));
 
 const questions: readonly (readonly [string, (peer: BenchmarkedSystem) => Promise<ReadonlyMap<string, number>>])[] = [
   ['status', statuses],
   ['stream', streams],
   ['small', smallFiles],
-  ...(values.secure ? [] : [['seek', seeks] as const]),
+  ...(options.secure ? [] : [['seek', seeks] as const]),
 ];
 
 pinToLoadCore();
 const results = await measureEachSystem(
-  { peers: values.peers.split(','), datanodes: 1, properties: { 'dfs.replication': '1' }, isSecured: values.secure },
+  { peers: options.peers, datanodes: 1, properties: { 'dfs.replication': '1' }, isSecured: options.secure },
   async (peer) => {
     const figures = new Map<string, number>();
     for (const [name, measure] of questions) {
-      if (values.only !== '' && !values.only.split(',').includes(name)) continue;
+      if (!options.only.some((each) => each === name)) continue;
       for (const [what, rate] of await measure(peer)) {
         figures.set(what, rate);
         process.stderr.write(`${peer.name} ${what} ${rate.toFixed(0)}\n`);
@@ -66,13 +62,13 @@ const results = await measureEachSystem(
   },
 );
 process.stdout.write(
-  values.json
+  options.json
     ? resultsToJson(results)
-    : resultsTable(values.secure ? 'over WebHDFS with TLS' : 'over WebHDFS', results),
+    : resultsTable(options.secure ? 'over WebHDFS with TLS' : 'over WebHDFS', results),
 );
 
 async function statuses(peer: BenchmarkedSystem): Promise<Map<string, number>> {
-  const count = numberOption(values, 'statuses');
+  const count = options.statuses;
   const clients = await warmClients(peer);
   const getStatus = async (client: WebHdfsClient): Promise<void> => {
     let seen = '';
@@ -91,7 +87,7 @@ async function streams(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const client = new WebHdfsClient(peer.http, USER, peer.token);
   const writes: number[] = [];
   const reads: number[] = [];
-  for (let round = 0; round <= numberOption(values, 'rounds'); round++) {
+  for (let round = 0; round <= options.rounds; round++) {
     const startMs = performance.now();
     await client.create(`/stream-${round}`, piece, megabytes);
     const wroteMs = performance.now();
@@ -126,7 +122,7 @@ async function checkedRead(client: WebHdfsClient, path: string): Promise<void> {
 }
 
 async function smallFiles(peer: BenchmarkedSystem): Promise<Map<string, number>> {
-  const count = numberOption(values, 'files');
+  const count = options.files;
   const clients = await warmClients(peer);
   const content = piece.subarray(0, SMALL_BYTES);
   const path = (index: number): string => `/small/d${index % 100}/f${index}`;
@@ -150,7 +146,7 @@ async function smallFiles(peer: BenchmarkedSystem): Promise<Map<string, number>>
 async function seeks(peer: BenchmarkedSystem): Promise<Map<string, number>> {
   const classes = await hadoopClassPath(peer.conf);
   const url = peer.http.replace('http:', 'webhdfs:');
-  const output = await runProgram('java', ['-Xmx1g', '-cp', classes, SEEKS, url, values.seeks]);
+  const output = await runProgram('java', ['-Xmx1g', '-cp', classes, SEEKS, url, `${options.seeks}`]);
   return new Map([['seek and read 16 KB, reads/s', Number(output)]]);
 }
 

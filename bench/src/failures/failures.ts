@@ -1,20 +1,11 @@
 import { resolve } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { Testbed } from '../disks/index.js';
-import { numberOption, oneOf } from '../options/index.js';
+import { oneOf, option, parseOptions } from '../options/index.js';
 import { type BenchmarkedSystemName, parseSystemName, sleep, sparkPython } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 import { type ClientSettings, HostCluster } from './cluster.js';
 
-/** What does a job notice when a machine restarts or freezes? bench/results/failures.md describes the scenes. */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    scenes: { type: 'string', default: 'rolling,three,freeze,spark,batch,namenode' },
-    rounds: { type: 'string', default: '3' },
-  },
-});
 const LOAD = resolve(import.meta.dirname, '../../java/FailureLoad.java');
 const SPARK_JOB = resolve(import.meta.dirname, '../../python/failure_job.py');
 /** The time for which the logs are written after each restart. */
@@ -40,8 +31,14 @@ const SCENES: Readonly<Record<string, Scene>> = {
   namenode: { datanodes: 3, namenodes: 3, play: freezeNamenode },
 };
 
-const peers = values.peers.split(',').map(parseSystemName);
-const scenes = values.scenes.split(',').map((name) => SCENES[oneOf('scenes', name, Object.keys(SCENES))]!);
+/** What does a job notice when a machine restarts or freezes? bench/results/failures.md describes the scenes. */
+const options = parseOptions({
+  peers: option.list('apache,rfs', parseSystemName),
+  scenes: option.list('rolling,three,freeze,spark,batch,namenode', oneOf(Object.keys(SCENES))),
+  rounds: option.number(3),
+});
+const { peers } = options;
+const scenes = options.scenes.map((name) => SCENES[name]!);
 // Only a regular exit removes the testbed.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
@@ -49,7 +46,7 @@ const comparison = new Comparison(
   '',
   peers.map(({ name }) => name),
 );
-for (let round = 0; round < numberOption(values, 'rounds'); round++) {
+for (let round = 0; round < options.rounds; round++) {
   for (const scene of scenes) {
     // Apache's failover would need ZooKeeper.
     const players = peers.filter(({ name }) => name !== 'apache' || scene.namenodes === 1);

@@ -1,7 +1,6 @@
 import process from 'node:process';
-import { parseArgs } from 'node:util';
-import { type HadoopSettings, Testbed } from '../disks/index.js';
-import { numberOption } from '../options/index.js';
+import { Testbed } from '../disks/index.js';
+import { oneOf, option, parseOptions } from '../options/index.js';
 import { parseSystemName } from '../peers/index.js';
 import { Comparison, formatFigure } from '../report/index.js';
 import { connectionStormScenario } from './connection-storm.js';
@@ -25,24 +24,20 @@ const SCENES: Readonly<Record<string, FleetScenario>> = {
 };
 
 /** How fast does a namenode repair, place and learn the replicas of many datanodes? bench/results/repair.md describes the scenes. */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    rounds: { type: 'string', default: '3' },
-    scenes: { type: 'string', default: Object.keys(SCENES).join() },
-    timeout: { type: 'string', default: '120' },
-    'block-mb': { type: 'string', default: '16' },
-    failover: { type: 'boolean', default: false },
-    define: { type: 'string', short: 'D', multiple: true, default: [] },
-  },
+const options = parseOptions({
+  peers: option.list(
+    'apache,rfs',
+    (text): SystemUnderTest => ({ ...parseSystemName(text), isApache: text === 'apache' }),
+  ),
+  rounds: option.number(3),
+  scenes: option.list(Object.keys(SCENES).join(), oneOf(Object.keys(SCENES))),
+  timeout: option.number(120),
+  'block-mb': option.number(16),
+  failover: option.flag(),
+  define: option.settings(),
 });
-const systems = values.peers
-  .split(',')
-  .map((text): SystemUnderTest => ({ ...parseSystemName(text), isApache: text === 'apache' }));
-const names = values.scenes.split(',');
-const defined: HadoopSettings = Object.fromEntries(values.define.map((each) => each.split(/=(.*)/)));
-if (!names.every((name) => name in SCENES)) throw new Error(`--scenes must be some of ${Object.keys(SCENES)}`);
-if (values.failover && systems.some(({ isApache }) => isApache)) throw new Error('--failover needs --peers rfs');
+const { peers: systems, scenes: names, define: defined } = options;
+if (options.failover && systems.some(({ isApache }) => isApache)) throw new Error('--failover needs --peers rfs');
 // Only a regular exit removes the testbeds.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 
@@ -50,7 +45,7 @@ const comparison = new Comparison(
   '',
   systems.map(({ name }) => name),
 );
-for (let round = 0; round < numberOption(values, 'rounds'); round++) {
+for (let round = 0; round < options.rounds; round++) {
   for (const name of names) await playOnAll(SCENES[name]!);
 }
 process.stdout.write(comparison.toMarkdown());
@@ -65,12 +60,12 @@ async function playOnAll({ play, tuning, isConcurrent }: FleetScenario): Promise
     };
     const testbed = new Testbed();
     const settings = { ...(system.isApache && tuning), ...defined };
-    const options = {
-      timeoutSeconds: numberOption(values, 'timeout'),
-      blockBytes: numberOption(values, 'block-mb') * MB,
-      failsOver: values.failover,
+    const limits = {
+      timeoutSeconds: options.timeout,
+      blockBytes: options['block-mb'] * MB,
+      failsOver: options.failover,
     };
-    await play({ testbed, system, settings, record, ...options }).finally(testbed.close);
+    await play({ testbed, system, settings, record, ...limits }).finally(testbed.close);
   };
   if (isConcurrent) await Promise.all(systems.map(playOn));
   else for (const system of systems) await playOn(system);

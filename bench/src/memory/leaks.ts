@@ -3,8 +3,7 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import process from 'node:process';
 import { createInterface } from 'node:readline';
-import { parseArgs } from 'node:util';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   anonymousMemoryMb,
   RFS_PROGRAM_PATH,
@@ -22,10 +21,7 @@ import type { MemoryUsage } from './probe.js';
  * Do the daemons of a secure cluster with audit logs leak? Measures their memory after equal batches of work, and then compares the heap snapshots of all
  * their threads before and after one more batch. The snapshots come last, because they allocate native memory themselves.
  */
-const { values } = parseArgs({
-  options: { minutes: { type: 'string', default: '12' }, sessions: { type: 'string', default: '300' } },
-});
-const [minutes, sessions] = [numberOption(values, 'minutes'), numberOption(values, 'sessions')];
+const { minutes, sessions } = parseOptions({ minutes: option.number(12), sessions: option.number(300) });
 /** Time for the deletion of replicas, and for the expiry of idle connections and cached files. */
 const SETTLE_MS = 20_000;
 const SETTINGS = [

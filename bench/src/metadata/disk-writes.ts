@@ -3,11 +3,10 @@ import { mkdirSync, readFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { RpcLoadGenerator } from '../load/index.js';
 import { acceptAnyReply, getFileInfoCall, mkdirsCall, renameCall } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   measureEachSystem,
@@ -21,14 +20,12 @@ import { markdownTable } from '../report/index.js';
  * Counts the write requests that a namenode's disk gets for 300 renames per second all over the namespace. The disk is
  * ext4 on a loop device, so this needs root.
  */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    files: { type: 'string', default: '1000000' },
-    seconds: { type: 'string', default: '95' },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  files: option.number(1_000_000),
+  seconds: option.number(95),
 });
-const FILES = numberOption(values, 'files');
+const FILES = options.files;
 const [AT_ONCE, ROUND_MS] = [30, 100];
 /** The last flush of the import must not count. */
 const SETTLE_MS = 32_000;
@@ -49,7 +46,7 @@ async function measure({ rpc }: BenchmarkedSystem, statFile: string): Promise<st
   let [picks, maxMs, maxReadMs] = [0, 0, 0];
   const scattered = (): string => pathOf((picks++ * 37_087) % FILES);
   const work = { count: AT_ONCE, make: () => renameCall(scattered(), `${scattered()}.done`), check: acceptAnyReply };
-  for (let round = 0; round < (numberOption(values, 'seconds') * 1000) / ROUND_MS; round++) {
+  for (let round = 0; round < (options.seconds * 1000) / ROUND_MS; round++) {
     const reading = sleep(ROUND_MS / 2).then(() =>
       reader.run({ count: 1, make: () => getFileInfoCall('/'), check: acceptAnyReply }),
     );
@@ -72,7 +69,7 @@ const results = await withScratchDirectory('disk-writes', async (directory) => {
     process.env.TMPDIR = mount;
     const statFile = `/sys/dev/block/${run('mountpoint', '-d', mount)}/stat`;
     const choice = {
-      peers: values.peers.split(','),
+      peers: options.peers,
       datanodes: 0,
       properties: { 'dfs.replication': '1' },
       cores: SERVER_AND_LOAD_CORES,

@@ -1,6 +1,5 @@
 import { once } from 'node:events';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection, type RpcCall, RpcLoadGenerator, summarizeLatencies } from '../load/index.js';
@@ -11,7 +10,7 @@ import {
   getListingCall,
   mkdirsCall,
 } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import { type BenchmarkedSystem, measureEachSystem, pinToLoadCore, sleep } from '../peers/index.js';
 import { markdownTable } from '../report/index.js';
 
@@ -61,17 +60,15 @@ if (isMainThread) await compare();
 else await flood(workerData as Flood);
 
 async function compare(): Promise<void> {
-  const { values } = parseArgs({
-    options: { peers: { type: 'string', default: 'apache,rfs' }, seconds: { type: 'string', default: '10' } },
-  });
+  const options = parseOptions({ peers: option.list('apache,rfs', String), seconds: option.number(10) });
   pinToLoadCore();
   const rows = [['beside', 'peer', 'heavy calls/s', 'read p50 ms', 'p99', 'max', 'mkdirs p50 ms', 'p99', 'max']];
-  for (const name of values.peers.split(',')) {
+  for (const name of options.peers) {
     const properties = { 'dfs.replication': '1', ...(name === 'apache' && FAIR_CALL_QUEUE) };
     await measureEachSystem({ peers: [name], datanodes: 0, properties }, async (peer) => {
       await prepare(peer);
       for (const flood of Object.keys(FLOODS) as Flood['name'][]) {
-        const figures = await measure({ rpc: peer.rpc, name: flood, seconds: numberOption(values, 'seconds') });
+        const figures = await measure({ rpc: peer.rpc, name: flood, seconds: options.seconds });
         rows.push([flood, peer.name, ...figures]);
       }
     });

@@ -1,7 +1,6 @@
 import { appendFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { RpcLoadGenerator } from '../load/index.js';
 import {
@@ -14,7 +13,7 @@ import {
   expectTrueReply,
   getFileInfoCall,
 } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   anonymousMemoryMb,
   cpuMs,
@@ -32,12 +31,12 @@ import { markdownTable } from '../report/index.js';
  * finished steps, so the run goes on after an interruption. At the end it keeps only the tables, which
  * the program then prints again.
  */
-const { values } = parseArgs({ options: { dir: { type: 'string' }, files: { type: 'string', default: '5000000' } } });
-if (values.dir === undefined) throw new Error('--dir DIRECTORY is missing; it keeps the store and the results');
-const DIRECTORY = resolve(values.dir);
+const options = parseOptions({ dir: option.optional(), files: option.number(5_000_000) });
+if (options.dir === undefined) throw new Error('--dir DIRECTORY is missing; it keeps the store and the results');
+const DIRECTORY = resolve(options.dir);
 const [STEP_ROWS, REPORT] = [join(DIRECTORY, 'steps.tsv'), join(DIRECTORY, 'report.md')];
 const STEPS = 5;
-const STEP_FILES = Math.ceil(numberOption(values, 'files') / STEPS);
+const STEP_FILES = Math.ceil(options.files / STEPS);
 const USER = 'bench';
 const OPEN_FILES = 20_000;
 

@@ -2,7 +2,6 @@ import { createWriteStream, mkdtempSync, readdirSync, rmSync, statSync } from 'n
 import { tmpdir, userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { parseArgs } from 'node:util';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection, RpcLoadGenerator } from '../load/index.js';
@@ -15,7 +14,7 @@ import {
   expectTrueReply,
   measureClientLatencyDuring,
 } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -34,14 +33,12 @@ import { markdownTable } from '../report/index.js';
  * another client wait for a getFileInfo meanwhile? How long does `rfs meta query` take with and without an earlier
  * export?
  */
-const { values } = parseArgs({
-  options: {
-    peers: { type: 'string', default: 'apache,rfs' },
-    files: { type: 'string', default: '1000000' },
-    runs: { type: 'string', default: '3' },
-  },
+const options = parseOptions({
+  peers: option.list('apache,rfs', String),
+  files: option.number(1_000_000),
+  runs: option.number(3),
 });
-const files = numberOption(values, 'files');
+const { files } = options;
 const USER = 'bench';
 const PER_DIRECTORY = 200;
 /** How many calls are encoded ahead at a time. */
@@ -59,7 +56,7 @@ pinToLoadCore();
 const directory = mkdtempSync(join(tmpdir(), 'rfs-bench-export-'));
 try {
   const results = await measureEachSystem(
-    { peers: values.peers.split(','), datanodes: 0, properties: { 'dfs.replication': '1' } },
+    { peers: options.peers, datanodes: 0, properties: { 'dfs.replication': '1' } },
     measurePeer,
   );
   const rows = [...results.values()]
@@ -101,7 +98,7 @@ async function measurePeer(peer: BenchmarkedSystem): Promise<readonly (readonly 
   for (const [what, work] of Object.entries(works)) {
     let tookMs = Number.POSITIVE_INFINITY;
     let spentMs = Number.POSITIVE_INFINITY;
-    for (let run = 0; run < numberOption(values, 'runs'); run++) {
+    for (let run = 0; run < options.runs; run++) {
       const usedMs = (): number => cpuMs(peer.namenodePid) + exitedChildrenCpuMs();
       const [startMs, beforeMs] = [performance.now(), usedMs()];
       await work();

@@ -1,5 +1,5 @@
 import process from 'node:process';
-import { parseArgs } from 'node:util';
+import { option, parseOptions } from '../options/index.js';
 import { pinToLoadCore, SERVER_AND_LOAD_CORES, SERVER_CORE, withAllSystemsRunning } from '../peers/index.js';
 import { compareInRounds, METADATA_OPERATIONS, REPLICAS, ROUND_CLI_OPTIONS } from './rounds/index.js';
 
@@ -7,23 +7,21 @@ import { compareInRounds, METADATA_OPERATIONS, REPLICAS, ROUND_CLI_OPTIONS } fro
  * How many metadata operations per second does a client get from a namenode on one core, and how much of the namenode's CPU
  * time does each take? The client has the other core. Every reply is checked.
  */
-const { values } = parseArgs({
-  options: {
-    ...ROUND_CLI_OPTIONS,
-    /** Lets the namenode and the client use both cores. */
-    unpinned: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  ...ROUND_CLI_OPTIONS,
+  /** Lets the namenode and the client use both cores. */
+  unpinned: option.flag(),
 });
 
-if (!values.unpinned) pinToLoadCore();
+if (!options.unpinned) pinToLoadCore();
 const choice = {
-  peers: values.peers.split(','),
+  peers: options.peers,
   datanodes: 0,
-  cores: values.unpinned ? SERVER_AND_LOAD_CORES : [SERVER_CORE],
+  cores: options.unpinned ? SERVER_AND_LOAD_CORES : [SERVER_CORE],
   properties: { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min-block-size': '16' },
 };
 const tables = await withAllSystemsRunning(choice, (peers) => {
   const subjects = peers.map(({ name, rpc, namenodePid }) => ({ name, rpc, pid: namenodePid, otherPids: [] }));
-  return compareInRounds(subjects, METADATA_OPERATIONS, REPLICAS, values);
+  return compareInRounds(subjects, METADATA_OPERATIONS, REPLICAS, options);
 });
 process.stdout.write(tables);

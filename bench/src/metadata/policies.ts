@@ -1,11 +1,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { RpcLoadGenerator } from '../load/index.js';
 import { createBenchDirectory, FileTree } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   cpuMs,
@@ -21,15 +20,13 @@ import { Comparison, median } from '../report/index.js';
  * What do access policies cost? An ordinary user works on one namenode without policies, and then on one with many. Each
  * directory of the files has a policy, and there is one for the whole tree. The others are for tables and users elsewhere.
  */
-const { values } = parseArgs({
-  options: {
-    count: { type: 'string', default: '60000' },
-    policies: { type: 'string', default: '5000' },
-    rounds: { type: 'string', default: '5' },
-  },
+const options = parseOptions({
+  count: option.number(60_000),
+  policies: option.number(5000, 0),
+  rounds: option.number(5),
 });
 const USER = 'worker';
-const tree = new FileTree(numberOption(values, 'count'), 1);
+const tree = new FileTree(options.count, 1);
 
 function policyAt(id: number): object {
   const number = id >> 2;
@@ -58,7 +55,7 @@ async function measure({ rpc, http, namenodePid }: BenchmarkedSystem, hasPolicie
   for (const [name, { warmUp, measured }] of tree.operations()) {
     if (name !== 'create' && name !== 'getFileInfo') continue;
     await load.run(warmUp);
-    const rounds = name === 'create' ? 1 : numberOption(values, 'rounds');
+    const rounds = name === 'create' ? 1 : options.rounds;
     const beforeMs = cpuMs(namenodePid);
     const rates: number[] = [];
     for (let round = 0; round < rounds; round++) rates.push((await load.run(measured)).perSecond);
@@ -71,7 +68,7 @@ async function measure({ rpc, http, namenodePid }: BenchmarkedSystem, hasPolicie
 pinToLoadCore();
 const [without = [], withPolicies = []] = await withScratchDirectory('policies', async (directory) => {
   const file = join(directory, 'policies.json');
-  const policies = Array.from({ length: numberOption(values, 'policies', 0) }, (_, at) => policyAt(at + 1));
+  const policies = Array.from({ length: options.policies }, (_, at) => policyAt(at + 1));
   writeFileSync(file, JSON.stringify({ policyVersion: 1, policies }));
   const run = async (properties: Record<string, string>, hasPolicies: boolean) => {
     const results = await measureEachSystem({ peers: ['rfs'], datanodes: 0, properties }, (peer) =>
@@ -81,7 +78,7 @@ const [without = [], withPolicies = []] = await withScratchDirectory('policies',
   };
   return [await run({}, false), await run({ 'rfs.ranger.policy.file': file }, true)];
 });
-const names = ['no policies', `${values.policies} policies`] as const;
+const names = ['no policies', `${options.policies} policies`] as const;
 const comparison = new Comparison('', names);
 for (const [at, row] of ['create, ops/s', 'create, CPU µs', 'getFileInfo, ops/s', 'getFileInfo, CPU µs'].entries()) {
   comparison.record(row, names[0], [without[at]!]);

@@ -1,5 +1,5 @@
 import process from 'node:process';
-import { parseArgs } from 'node:util';
+import { oneOf, option, parseOptions } from '../options/index.js';
 import { withQuorumClusters } from '../peers/index.js';
 import { compareInRounds, ROUND_CLI_OPTIONS, WRITE_OPERATIONS } from './rounds/index.js';
 
@@ -8,9 +8,9 @@ import { compareInRounds, ROUND_CLI_OPTIONS, WRITE_OPERATIONS } from './rounds/i
  * time do the active namenode and the other members need? Three rfs namenodes are compared with Apache's active namenode and
  * three journal nodes. All processes, including the client, share all cores and the disk.
  */
-const { values } = parseArgs({ options: { ...ROUND_CLI_OPTIONS, namenodes: { type: 'string', default: '3' } } });
+const options = parseOptions({ ...ROUND_CLI_OPTIONS, namenodes: option.value('3', oneOf(['3', '2+1'])) });
 
-await withQuorumClusters(values.peers.split(','), values.namenodes, async (quorums) => {
+await withQuorumClusters(options.peers, options.namenodes, async (quorums) => {
   const terms = await Promise.all(quorums.map(({ term }) => term?.()));
   const subjects = quorums.map(({ name, active, others }) => ({
     name,
@@ -18,7 +18,7 @@ await withQuorumClusters(values.peers.split(','), values.namenodes, async (quoru
     pid: active.pid,
     otherPids: others.map(({ pid }) => pid),
   }));
-  process.stdout.write(await compareInRounds(subjects, WRITE_OPERATIONS, 0, values));
+  process.stdout.write(await compareInRounds(subjects, WRITE_OPERATIONS, 0, options));
   for (const [at, { name, term }] of quorums.entries()) {
     // No member has failed, so each election is a false alarm.
     if (term !== undefined) process.stderr.write(`${name}: ${(await term()) - (terms[at] as number)} elections\n`);

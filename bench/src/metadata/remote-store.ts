@@ -1,10 +1,9 @@
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from '../fake-datanodes/index.js';
 import { RpcLoadGenerator } from '../load/index.js';
 import { createBenchDirectory, FileTree } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import { cpuMs, NamenodeProcess, SERVER_AND_LOAD_CORES, startPostgres, withScratchDirectory } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
 
@@ -13,17 +12,17 @@ import { Comparison } from '../report/index.js';
  * the URL of an empty store; without it the program starts a PostgreSQL. The CPU time of the store's server is not
  * counted. All processes may use both cores.
  */
-const { values } = parseArgs({ options: { store: { type: 'string' }, count: { type: 'string', default: '60000' } } });
+const options = parseOptions({ store: option.optional(), count: option.number(60_000) });
 const USER = 'bench';
 const REPLICAS = 3;
 const STORES = ['LMDB', 'remote'];
 const LOCAL = { 'dfs.replication': String(REPLICAS), 'dfs.namenode.fs-limits.min-block-size': '16' };
 
-if (values.store !== undefined) await besideLmdb(values.store, numberOption(values, 'count'));
+if (options.store !== undefined) await besideLmdb(options.store, options.count);
 else {
   await withScratchDirectory('postgres', async (directory) => {
     const postgres = await startPostgres(directory);
-    await besideLmdb(postgres.url, numberOption(values, 'count')).finally(postgres.remove);
+    await besideLmdb(postgres.url, options.count).finally(postgres.remove);
   });
 }
 

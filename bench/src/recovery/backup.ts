@@ -2,7 +2,6 @@ import { statSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import type { GetContentSummaryResponseProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from '../fake-datanodes/index.js';
@@ -13,7 +12,7 @@ import {
   measureClientLatencyDuring,
   mkdirsCall,
 } from '../operations/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   cpuMs,
   exitedChildrenCpuMs,
@@ -30,8 +29,7 @@ import { markdownTable } from '../report/index.js';
  * How long do `rfs backup`, `rfs backup --verify` and `rfs restore` take, and how long does another client wait meanwhile? That
  * client makes directories, so it waits for the disk too. Each file has one block. All processes may use both cores.
  */
-const { values } = parseArgs({ options: { files: { type: 'string', default: '1000000' } } });
-const files = numberOption(values, 'files');
+const { files } = parseOptions({ files: option.number(1_000_000) });
 const USER = 'bench';
 const PER_DIRECTORY = 200;
 /** The other client is also measured for so long without a backup. */

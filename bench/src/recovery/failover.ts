@@ -2,7 +2,6 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { NamenodeGroup } from '@rfs/client/namenodes';
@@ -10,7 +9,7 @@ import { clientSettings } from '@rfs/client/settings';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import { LoadConnection } from '../load/index.js';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import { readClusterDescription, sleep, startRfsQuorum } from '../peers/index.js';
 import { formatRounds, markdownTable } from '../report/index.js';
 
@@ -18,12 +17,10 @@ import { formatRounds, markdownTable } from '../report/index.js';
  * How long after kill -9 of the leader are changes served again? The client of rfs makes one directory after another at the
  * leader, without pause. The time runs from the kill to the answer to the first change that began after it.
  */
-const { values } = parseArgs({
-  options: {
-    rounds: { type: 'string', default: '20' },
-    /** Stops the leader's process instead of killing it. Its connections stay open, as after the loss of a machine. */
-    hang: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  rounds: option.number(20),
+  /** Stops the leader's process instead of killing it. Its connections stay open, as after the loss of a machine. */
+  hang: option.flag(),
 });
 const BEFORE_MS = 500;
 const POLL_MS = 50;
@@ -35,12 +32,12 @@ const group = await startRfsQuorum(directory, true);
 try {
   const rpcs = [group.active, ...group.others].map(({ rpc }) => rpc);
   const takenMs: number[] = [];
-  for (let run = 0; run < numberOption(values, 'rounds'); run++) {
+  for (let run = 0; run < options.rounds; run++) {
     const leader = await awaitAllMembers(rpcs);
     takenMs.push(await killAndWrite(rpcs, leader, run));
     process.stderr.write(`${(takenMs.at(-1) as number).toFixed(0)} ms\n`);
   }
-  const row = `from ${values.hang ? 'SIGSTOP' : 'SIGKILL'} of the leader to the first change, ms`;
+  const row = `from ${options.hang ? 'SIGSTOP' : 'SIGKILL'} of the leader to the first change, ms`;
   process.stdout.write(
     markdownTable([
       [`${takenMs.length} rounds`, 'rfs'],
@@ -64,12 +61,12 @@ async function killAndWrite(rpcs: readonly string[], leader: string, run: number
   const change = () =>
     client.call('mkdirs', { src: `/failover/r${run}/d${number++}`, masked: { perm: 0o755 }, createParent: true });
   for (const endMs = performance.now() + BEFORE_MS; performance.now() < endMs; ) await change();
-  signal(leader, values.hang ? 'SIGSTOP' : 'SIGKILL');
+  signal(leader, options.hang ? 'SIGSTOP' : 'SIGKILL');
   const killedMs = performance.now();
   await change();
   const tookMs = performance.now() - killedMs;
   client.close();
-  if (values.hang) signal(leader, 'SIGKILL');
+  if (options.hang) signal(leader, 'SIGKILL');
   return tookMs;
 }
 

@@ -1,11 +1,10 @@
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
 import { clientConfigRules, clientOptions, loadConfig } from '@rfs/base/config';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { DfsClient } from '@rfs/client/dfs';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import {
   type BenchmarkedSystem,
   hadoopClassPath,
@@ -22,29 +21,27 @@ import { Comparison } from '../report/index.js';
  * with their start. DistCp runs as a local job, which spares it YARN's delays. Of the changed files, 70% are new, and 10% each
  * are appended to, renamed and deleted.
  */
-const { values } = parseArgs({
-  options: {
-    files: { type: 'string', default: '1000' },
-    kilobytes: { type: 'string', default: '16' },
-    rounds: { type: 'string', default: '3' },
-    directions: { type: 'string', default: 'rfs-rfs,rfs-apache,apache-rfs' },
-  },
+const options = parseOptions({
+  files: option.number(1000),
+  kilobytes: option.number(16),
+  rounds: option.number(3),
+  directions: option.list('rfs-rfs,rfs-apache,apache-rfs', String),
 });
 const STREAMS = 16;
-const CONTENT = systemRandom().bytes(numberOption(values, 'kilobytes') * 1024);
+const CONTENT = systemRandom().bytes(options.kilobytes * 1024);
 const DISTCP = 'org.apache.hadoop:hadoop-distcp:3.4.1';
 const [DISTCP_TITLE, MIRROR_TITLE] = ['DistCp -diff', 'rfs mirror'];
 const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-clients'), 'jars');
 
 await runProgram('mvn', ['-q', '-B', 'dependency:copy', `-Dartifact=${DISTCP}`, `-DoutputDirectory=${JARS}`]);
-const directions = values.directions.split(',').map((text) => text.split('-'));
+const directions = options.directions.map((text) => text.split('-'));
 const choice = {
   peers: [...new Set(directions.flat())],
   datanodes: 1,
   properties: { 'dfs.replication': '1' },
   cores: SERVER_AND_LOAD_CORES,
 };
-const comparison = new Comparison(`${values.files} changed files, s`, [DISTCP_TITLE, MIRROR_TITLE]);
+const comparison = new Comparison(`${options.files} changed files, s`, [DISTCP_TITLE, MIRROR_TITLE]);
 await withScratchDirectory('mirror', (scratch) =>
   withAllSystemsRunning(choice, async (peers) => {
     for (const names of directions) {
@@ -88,7 +85,7 @@ async function measure(from: BenchmarkedSystem, to: BenchmarkedSystem, scratch: 
     await target.snapshots.allow(`${root}/distcp`);
     await source.snapshots.create(`${root}/source`, 's0');
     const row = `${from.name} to ${to.name}`;
-    for (let round = 1; round <= numberOption(values, 'rounds'); round++) {
+    for (let round = 1; round <= options.rounds; round++) {
       await target.snapshots.create(`${root}/distcp`, `s${round - 1}`);
       await change(source, `${root}/source`, round);
       await source.snapshots.create(`${root}/source`, `s${round}`);
@@ -122,7 +119,7 @@ async function change(client: DfsClient, root: string, round: number): Promise<v
   };
   let next = 0;
   const work = async (): Promise<void> => {
-    while (next < numberOption(values, 'files')) await changeOne(next++);
+    while (next < options.files) await changeOne(next++);
   };
   await Promise.all(Array.from({ length: STREAMS }, work));
 }

@@ -2,8 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import process from 'node:process';
-import { parseArgs } from 'node:util';
-import { numberOption } from '../options/index.js';
+import { option, parseOptions } from '../options/index.js';
 import { sleep } from '../peers/index.js';
 import { ApacheScaleSteps } from './apache-steps.js';
 import { describeResourceShortage } from './machine.js';
@@ -21,27 +20,25 @@ import { RfsScaleSteps } from './rfs-steps.js';
  * The steps run in a detached process, whose id is in the file `pid` of `--dir`. Each result is kept there, and the next call goes on
  * with the steps that have none. When all have one, the large data is deleted, and a call only prints the tables.
  */
-const { values } = parseArgs({
-  options: {
-    files: { type: 'string', default: '100000000' },
-    /** With this default, Apache's heap has 5 GB. Each further million needs 0.4 GB. */
-    'apache-files': { type: 'string', default: '10000000' },
-    dir: { type: 'string' },
-    /** Runs only these steps, separated by commas, also if they have a result. The large data is kept. */
-    steps: { type: 'string' },
-    /** The backup and fsck are broken off at this time, and their results say how far they have come. */
-    until: { type: 'string' },
-    /** Runs the steps in this process, and prints no tables. */
-    attached: { type: 'boolean', default: false },
-  },
+const options = parseOptions({
+  files: option.number(100_000_000),
+  /** With this default, Apache's heap has 5 GB. Each further million needs 0.4 GB. */
+  'apache-files': option.number(10_000_000, 0),
+  dir: option.optional(),
+  /** Runs only these steps, separated by commas, also if they have a result. The large data is kept. */
+  steps: option.optional(),
+  /** The backup and fsck are broken off at this time, and their results say how far they have come. */
+  until: option.optional(),
+  /** Runs the steps in this process, and prints no tables. */
+  attached: option.flag(),
 });
-if (values.dir === undefined) throw new Error('--dir must name the directory for the data and the results');
-const directory = resolve(values.dir);
+if (options.dir === undefined) throw new Error('--dir must name the directory for the data and the results');
+const directory = resolve(options.dir);
 const data = join(directory, 'data');
 const pidFile = join(directory, 'pid');
-const rfsFiles = numberOption(values, 'files');
-const apacheFiles = Math.min(rfsFiles, numberOption(values, 'apache-files', 0));
-const endMs = values.until === undefined ? Number.POSITIVE_INFINITY : Date.parse(values.until);
+const rfsFiles = options.files;
+const apacheFiles = Math.min(rfsFiles, options['apache-files']);
+const endMs = options.until === undefined ? Number.POSITIVE_INFINITY : Date.parse(options.until);
 if (Number.isNaN(endMs)) throw new Error('--until must be a time such as 2030-01-31T12:00Z');
 const optionsOf = (name: string, files: number) => ({ directory: join(data, name), logs: directory, files, endMs });
 const peers: readonly { name: string; files: number; peer: ScaleBenchSteps }[] = [
@@ -49,14 +46,14 @@ const peers: readonly { name: string; files: number; peer: ScaleBenchSteps }[] =
   { name: 'Apache HDFS', files: apacheFiles, peer: new ApacheScaleSteps(optionsOf('apache', apacheFiles)) },
 ];
 const allSteps = peers.flatMap(({ peer }) => Object.keys(peer.steps));
-const chosen = values.steps?.split(',');
+const chosen = options.steps?.split(',');
 if (chosen?.some((step) => !allSteps.includes(step))) throw new Error(`--steps must be some of ${allSteps}`);
 const POLL_MS = 500;
 
 mkdirSync(directory, { recursive: true });
 const imported = new ScaleResultsFile(directory).steps.import?.files ?? rfsFiles;
 if (imported !== rfsFiles) throw new Error(`${directory} has a run with --files ${imported}. Use another directory`);
-if (values.attached) await runSteps();
+if (options.attached) await runSteps();
 else {
   if (dueSteps().length > 0) await followRun();
   const { steps } = new ScaleResultsFile(directory);

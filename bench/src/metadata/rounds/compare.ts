@@ -3,30 +3,24 @@ import { protocols } from '@rfs/protocol/rpc';
 import { startFakeDatanodes } from '../../fake-datanodes/index.js';
 import { RpcLoadGenerator } from '../../load/index.js';
 import { createBenchDirectory } from '../../operations/index.js';
+import { type OptionValues, option } from '../../options/index.js';
 import { cpuMs, sleep } from '../../peers/index.js';
 import { Comparison, markdownTable, median } from '../../report/index.js';
 import { type BenchmarkClient, hadoopClient, pipelinedClient, type TargetNamenode } from './clients.js';
 import { BENCH_USER, prepareTrees, type RepeatableOperation } from './operations.js';
 
-/** The options of `parseArgs` that `compareInRounds` needs. */
+/** The options that `compareInRounds` needs. */
 export const ROUND_CLI_OPTIONS = {
-  peers: { type: 'string', default: 'apache,rfs' },
+  peers: option.list('apache,rfs', String),
   /** Names of operations, separated by commas. */
-  only: { type: 'string' },
-  rounds: { type: 'string', default: '3' },
-  seconds: { type: 'string', default: '10' },
-  threads: { type: 'string', default: '16' },
+  only: option.optional(),
+  rounds: option.number(3),
+  seconds: option.number(10),
+  threads: option.number(16),
   /** Measures with the load generator, which keeps 256 calls in flight, instead of Hadoop's client. */
-  pipelined: { type: 'boolean', default: false },
-} as const;
-
-interface RoundOptions {
-  readonly only?: string | undefined;
-  readonly rounds: string;
-  readonly seconds: string;
-  readonly threads: string;
-  readonly pipelined: boolean;
-}
+  pipelined: option.flag(),
+};
+type RoundOptions = OptionValues<typeof ROUND_CLI_OPTIONS>;
 
 /** The namenode that serves the calls, and the other members of its group. */
 interface Subject {
@@ -55,7 +49,7 @@ export async function compareInRounds(
 ): Promise<string> {
   const chosen = choose(operations, options);
   const pipelined = pipelinedClient();
-  const client = options.pipelined ? pipelined : await hadoopClient(Number(options.threads));
+  const client = options.pipelined ? pipelined : await hadoopClient(options.threads);
   const closers = [client.close];
   try {
     const targets: (Subject & TargetNamenode)[] = [];
@@ -78,9 +72,9 @@ export async function compareInRounds(
         await client.run(target, operation, WARM_UP_SECONDS.client);
       }
       const rounds = targets.map((): Round[] => []);
-      for (let round = 0; round < Number(options.rounds); round++) {
+      for (let round = 0; round < options.rounds; round++) {
         for (const [at, target] of targets.entries())
-          rounds[at]!.push(await measure(client, target, operation, Number(options.seconds)));
+          rounds[at]!.push(await measure(client, target, operation, options.seconds));
       }
       results.push([operation.title ?? operation.name, rounds]);
     }
