@@ -36,7 +36,7 @@ EQUAL = [
     (r'(namenoderpcaddress=)[^&"]*', r'\1host:7'),
     (r'(?:\\n)+\\tat .*?(?="}})', ''),
     ('%252C', '%2C'),
-    (r'&stateid=\d+', ''),
+    (r'&(?:stateid|redirectid)=[\w-]+', ''),
     # Two runs of Apache may write these in a different order.
     (r'("numDataUnits":\d+,"numParityUnits":\d+),("codecName":"[^"]*")(?=,"systemPolicy")', r'\2,\1'),
     (r'(Client address: |on )127\.0\.0\.\d+', r'\g<1>host'),

@@ -52,7 +52,7 @@ export function parseRecordedRefusal({ body }: RecordedResponse): RecordedRefusa
 
 /** Replaces addresses, and removes what Apache does not send, as in apache/record.py. */
 function normalize(text: string): string {
-  return text.replaceAll(/127\.0\.0\.\d+:\d+/g, 'host:7').replaceAll(/&stateid=-?\d+/g, '');
+  return text.replaceAll(/127\.0\.0\.\d+:\d+/g, 'host:7').replaceAll(/&(stateid|redirectid)=[\w-]+/g, '');
 }
 
 export interface ReceivedResponse extends RecordedResponse {

@@ -17,10 +17,10 @@ interface CacheEntry {
 }
 
 /**
- * Caches files that were opened recently. The key is the path and the state of the namespace at the time of the
- * namenode's redirect. For every seek, Hadoop's client sends a new request to the address of the redirect. With this
- * cache, only the first of these requests asks a namenode. When the file changes, later redirects contain another
- * state, so they never use an old list of blocks.
+ * Caches files that were opened recently, by the path and the namenode's redirect. For every seek, Hadoop's client sends
+ * a new request to the address of the redirect. With this cache, only the first of these requests asks a namenode.
+ * A later redirect never gets a cached file. The state id could not serve as the key, because a change in another
+ * nameservice does not raise it.
  */
 export class OpenFileCache {
   private readonly openFile: (path: string) => Promise<SharedReadableFile>;
@@ -33,10 +33,10 @@ export class OpenFileCache {
     this.clock = clock;
   }
 
-  /** @param stateId the state id of the redirect; -1 if there was none, and then no cached file is surely new enough */
-  async open(path: string, stateId: number): Promise<ReadableFile> {
-    if (stateId < 0) return this.openFile(path);
-    const key = `${stateId} ${path}`;
+  /** @param redirectId undefined if there was no redirect, and then no cached file is surely new enough */
+  async open(path: string, redirectId: string | undefined): Promise<ReadableFile> {
+    if (redirectId === undefined) return this.openFile(path);
+    const key = `${redirectId} ${path}`;
     const cached = this.entries.get(key);
     if (cached !== undefined && cached.untilMs > this.clock.monotonicMs()) return cached.file;
     const entry = { file: this.openFile(path), untilMs: this.clock.monotonicMs() + CACHE_TTL_MS };

@@ -13,8 +13,8 @@ export class StateIdReportingFileSystem implements DfsDataClient {
     this.onNamenodeResponse = onNamenodeResponse;
   }
 
-  async open(path: string, stateId: number): Promise<ReadableFile> {
-    const file = await this.files.open(path, stateId);
+  async open(path: string, redirectId: string | undefined): Promise<ReadableFile> {
+    const file = await this.files.open(path, redirectId);
     this.onNamenodeResponse();
     return file;
   }

@@ -19,8 +19,8 @@ export class UserFileSystem implements DfsDataClient {
     this.openFiles = new OpenFileCache((path) => client.open(path, { readAheadBytes: READ_AHEAD_BYTES }), clock);
   }
 
-  open(path: string, stateId: number): Promise<ReadableFile> {
-    return this.openFiles.open(path, stateId);
+  open(path: string, redirectId: string | undefined): Promise<ReadableFile> {
+    return this.openFiles.open(path, redirectId);
   }
 
   create(path: string, options: CreateOptions): Promise<WritableFile> {

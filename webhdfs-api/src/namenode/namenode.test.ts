@@ -143,7 +143,7 @@ test('an answer of the leader has its state id, and later calls of the request a
   const response = await get('/f?op=GETFILESTATUS');
   assert.equal(response.headers['x-rfs-state-id'], '90');
   const redirected = await get('/f?op=OPEN', { 'X-RFS-State-Id': '12' });
-  assert.match(String(redirected.headers.location), /stateid=90$/);
+  assert.match(String(redirected.headers.location), /&stateid=90&/);
   assert.deepEqual(
     received.map(({ context }) => context.stateId),
     [-1, 12, 90],

@@ -1,6 +1,7 @@
 import type { IncomingMessage } from 'node:http';
 import { formatAddress, isIpAddress, isLoopback, parseAuthority, stripIpv4MappedPrefix } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
+import { randomUuid } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { DATANODE_ID_PARAMETER, isFromBrowser } from '@rfs/base/http';
 import { failure } from '@rfs/protocol/exceptions';
@@ -45,6 +46,7 @@ export async function buildRedirectUrl(
   pushAll(parts, [
     ...formatForwardedParameters(operation, query),
     `stateid=${Math.max(options.service.stateId, caller.seenStateId)}`,
+    `${parameters.redirectId.name}=${randomUuid(options.random)}`,
   ]);
   if (isFromBrowser(request)) parts.push(`${DATANODE_ID_PARAMETER}=${encodeURIComponent(node.uuid)}`);
   if (caller.span !== undefined) parts.push(`traceparent=${caller.span.traceParent}`);

@@ -74,10 +74,10 @@ export interface DataRequest {
 /** The part of a DFS client (`@rfs/client/dfs`) that WebHDFS needs for data. Refusals are thrown as FailureError. */
 export interface DfsDataClient {
   /**
-   * Opens a file in the given state or a newer one.
-   * @param stateId the state id of the redirect; -1 if there was none
+   * Opens a file in a state that is not older than the namenode's redirect.
+   * @param redirectId undefined if the request does not follow a redirect
    */
-  open(path: string, stateId: number): Promise<ReadableFile>;
+  open(path: string, redirectId: string | undefined): Promise<ReadableFile>;
   create(path: string, options: CreateOptions): Promise<WritableFile>;
   append(path: string): Promise<WritableFile>;
   fileChecksum(path: string): Promise<{ readonly algorithm: string; readonly bytes: Uint8Array }>;

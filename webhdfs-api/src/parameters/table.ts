@@ -188,6 +188,7 @@ export const parameters = {
 
   namenodeAddress: stringParameter('namenoderpcaddress', 'host:port of the namenode, or the nameservice.'),
   stateId: numberParameter('stateid', 'The state id of the redirect.', { type: 'long', minimum: -1, fallback: -1 }),
+  redirectId: stringParameter('redirectid', 'A text that differs for each redirect.'),
 } as const;
 
 export type HttpMethod = 'GET' | 'PUT' | 'POST' | 'DELETE';
@@ -219,4 +220,8 @@ export const parametersByMethod: Readonly<Record<HttpMethod, readonly QueryParam
 export const OP_PARAMETER_INDEX = 3;
 
 /** Parameters that only the datanode reads, in addition to those of the operation. */
-export const datanodeOnlyParameters: readonly QueryParameterSpec<unknown>[] = [p.namenodeAddress, p.stateId];
+export const datanodeOnlyParameters: readonly QueryParameterSpec<unknown>[] = [
+  p.namenodeAddress,
+  p.stateId,
+  p.redirectId,
+];

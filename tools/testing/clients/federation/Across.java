@@ -48,6 +48,15 @@ public final class Across {
     }
     check(Arrays.equals(contentOf(web, "/data/written"), data), "a writer goes on after a move, and WebHDFS reads its file");
 
+    // These changes do not advance the log of the root nameservice, whose namenode redirects the reads.
+    for (int length = 1; length <= 5; length++) {
+      try (FSDataOutputStream out = fs.create(new Path("/data/web"))) {
+        out.write(data, 0, length);
+      }
+      if (contentOf(web, "/data/web").length != length) throw new AssertionError("WebHDFS has read a replaced file");
+    }
+    System.out.println("ok WebHDFS reads the newest version of a file in the other nameservice");
+
     try (FSDataOutputStream out = web.create(new Path("/data/web"))) {
       out.write(data);
     }

@@ -90,7 +90,7 @@ export const open: DataOperation = {
   statuses: [200, 206],
   async serve(dataRequest) {
     const { path, query, files, request, response } = dataRequest;
-    const file = await files.open(path, query.get(parameters.stateId));
+    const file = await files.open(path, query.get(parameters.redirectId));
     const partial = headerRange(dataRequest, file.lengthBytes);
     const range = partial ?? queryRange(dataRequest, file.lengthBytes);
     const headers: OutgoingHttpHeaders = {
