@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import { type AddressInfo, connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { VirtualClock } from '../system/index.js';
 import { attributeConnection, declareTransfer, limitRequests } from './request-limits.js';
 
@@ -72,6 +73,8 @@ test('an unread response counts for the memory limit, but a finished request and
   await once(finished.response.end(), 'finish');
   declareTransfer(transfer.request);
   for (const { response } of [unread, transfer]) response.write(Buffer.alloc(16 << 20));
+  // Node.js 26 passes the bytes to the socket in the next tick.
+  await setImmediate();
   clock.advance(1000);
   assert.deepEqual(
     [finished, unread, transfer].map(({ socket }) => socket.destroyed),
