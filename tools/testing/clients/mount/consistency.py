@@ -44,6 +44,31 @@ with open(f"{a}/table", "r+b") as file, mmap.mmap(file.fileno(), 0) as mapped:
 assert get(f"{b}/table")[:4] == b"ONE\n"
 print("ok a mapping is stored without msync")
 
+
+def replace_directory(name):
+    """Replaces a directory on one mount, while the kernel has its names on the other. Returns its path there."""
+    os.makedirs(f"{a}/{name}/new")
+    put(f"{a}/{name}/new/f", b"new")
+    os.mkdir(f"{b}/{name}/current")
+    put(f"{b}/{name}/current/f", b"old")
+    os.rename(f"{a}/{name}/current", f"{a}/{name}/old")
+    os.rename(f"{a}/{name}/new", f"{a}/{name}/current")
+    return f"{b}/{name}/current"
+
+
+assert get(replace_directory("read") + "/f") == b"new"
+put(replace_directory("rewrite") + "/f", b"newer")
+put(replace_directory("create") + "/g", b"newer")
+os.remove(replace_directory("remove") + "/f")
+for name in "rewrite", "create", "remove":
+    assert os.listdir(f"{a}/{name}/old") == ["f"] and get(f"{a}/{name}/old/f") == b"old", name
+os.chdir(f"{b}/read/old")
+os.rename(f"{a}/read/old", f"{a}/read/older")
+put("g", get("f"))
+os.chdir("/")
+assert get(f"{a}/read/older/g") == b"old"
+print("ok a path leads into the directory that has replaced another, and a working directory follows its rename")
+
 # Each connection stays open while the other one commits, and is opened again after an error.
 for journal in "delete", "truncate", "persist":
     paths = [f"{mount}/{journal}.db" for mount in (a, b)]
