@@ -11,7 +11,7 @@ export interface NamespaceExportResponse {
   /** The index of the last log entry in the exported state, and the time of that entry. */
   readonly index: string;
   readonly time: string;
-  /** Identifies the exported state, also among several clusters. */
+  /** Identifies the exported rows. Empty if the namenode cannot confirm them later. */
   readonly tag: string;
   readonly bytes: AsyncIterable<Uint8Array>;
 }
@@ -34,8 +34,8 @@ export interface NamenodeHttpContext {
 }
 
 /**
- * Requests an export from each namenode in turn, followers first. Returns "unchanged" if the log has no entry newer
- * than `known`, the tag of an earlier export. Throws FailureError.
+ * Requests an export from each namenode in turn, followers first. Returns "unchanged" if it would have the
+ * rows of the earlier export with the tag `known`. Throws FailureError.
  */
 export async function openNamespaceExport(
   client: NamenodeHttpContext,

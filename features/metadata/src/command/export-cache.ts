@@ -36,6 +36,14 @@ const LARGE_BYTES = 8 << 20;
 /** Like `LARGE_BYTES`, for an export without file names. */
 const LARGE_SHORT_BYTES = 1 << 20;
 const LARGE_AGE_MS = 60_000;
+/** The environment variables that select the cluster or the credentials. */
+const IDENTIFYING_VARIABLES = [
+  'HADOOP_CONF_DIR',
+  'HADOOP_USER_NAME',
+  'HADOOP_TOKEN_FILE_LOCATION',
+  'KRB5CCNAME',
+  'RFS_TLS_DIRECTORY',
+];
 
 /**
  * A local cache of the exports of earlier queries. An export is reused if it is recent enough, or if the namenode
@@ -97,8 +105,8 @@ export class ExportCache {
   /** Each user and each cluster has exports of its own. */
   private nameOf(table: string, path: string): string {
     const { fs, confDirectory, confFiles, properties } = this.generic;
-    const { HADOOP_CONF_DIR, HADOOP_USER_NAME } = this.context.environment;
-    const whose = [fs, confDirectory, confFiles, properties, HADOOP_CONF_DIR, HADOOP_USER_NAME, path];
+    const variables = IDENTIFYING_VARIABLES.map((name) => this.context.environment[name]);
+    const whose = [fs, confDirectory, confFiles, properties, variables, path];
     return `${table}-${Buffer.from(blake3(Buffer.from(JSON.stringify(whose)))).toString('hex', 0, 16)}`;
   }
 }

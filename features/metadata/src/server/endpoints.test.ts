@@ -51,14 +51,22 @@ test('an export is sent piece by piece with the state that it shows, and refused
     (await request('/api/v1/export?path=/secret&user.name=ann')).text,
     /AccessControlException.*"message":"ann"/,
   );
-  // An earlier export is still good when the log has no new entry, but not for another cluster with the same index.
-  assert.equal(headers.get('etag'), '"CID:7"');
-  const again = async (tag: string) => (await request('/api/v1/export', { headers: { 'if-none-match': tag } })).status;
-  assert.deepEqual([await again('"CID:1"'), await again('"OTHER:1"')], [304, 200]);
   assert.match(
     (await request('/api/v1/export?format=xls')).text,
     /query.format: Expected one of parquet, arrow, csv, jsonl/,
   );
+});
+
+test('an earlier export is confirmed only for its cluster, state and user, and only if the log decides its rows', async (t) => {
+  const { request } = await open(t);
+  const tag = (await request('/api/v1/export?user.name=ann')).headers.get('etag') ?? '';
+  const again = async (query: string, known = tag) =>
+    (await request(`/api/v1/export?${query}`, { headers: { 'if-none-match': known } })).status;
+  assert.equal(await again('user.name=ann'), 304);
+  assert.equal(await again('user.name=ann', tag.replace('CID', 'OTHER')), 200);
+  assert.equal(await again('user.name=ann', tag.replace(':7:', ':6:')), 200);
+  assert.equal(await again('user.name=bob'), 200);
+  for (const table of ['blocks', 'replicas']) assert.equal(await again(`user.name=ann&table=${table}`), 200);
 });
 
 test('one user cannot occupy all slots for concurrent exports', async (t) => {

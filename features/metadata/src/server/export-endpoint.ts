@@ -1,4 +1,5 @@
 import type { OutgoingHttpHeaders } from 'node:http';
+import { blake3 } from '@rfs/base/checksum';
 import { PerUserPermits } from '@rfs/base/collections';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
@@ -16,6 +17,7 @@ import {
   toOpenApiParameters,
 } from '@rfs/namenode/endpoints';
 import type { DescribeGroupResponseProto } from '@rfs/namenode/generated/raft';
+import type { Caller } from '@rfs/namenode/namespace';
 import { failure } from '@rfs/protocol/exceptions';
 import { FINITE_TRANSFER, httpLoginOf, sendHttpRefusal } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
@@ -23,7 +25,7 @@ import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { StartExport } from '../export/exports.js';
 import { EXPORT_FORMATS, type ExportedState, type ExportFormat, toExportThreadCaller } from '../export/job.js';
-import { TABLE_NAMES } from '../export/tables/table.js';
+import { TABLE_NAMES, TABLES_WITH_LOCATIONS, type TableName } from '../export/tables/table.js';
 import { ExportStream } from './export-stream.js';
 import { createFederatedExporter, type FederatedExportOptions } from './federated-export.js';
 
@@ -83,7 +85,8 @@ export class ExportEndpoint {
       if (late !== undefined) return sendHttpRefusal(reply, late);
       const isJoined = fingerprint === undefined && (nameservices?.gatherer.count ?? 1) > 1;
       const known = request.headers['if-none-match'];
-      if (!isJoined && known === tagOf(service.stateId, group().clusterId)) return reply.code(304).send();
+      const isKnown = (state: TaggedState) => known !== undefined && known === tagOf(state, query.table, caller);
+      if (!isJoined && isKnown({ index: service.stateId, clusterId: group().clusterId })) return reply.code(304).send();
       const { columns, ...wanted } = query;
       const { user } = caller;
       const permits = isJoined ? this.joins : this.permits;
@@ -109,7 +112,7 @@ export class ExportEndpoint {
       });
       const state = await made.state;
       if (isFailure(state)) return sendHttpRefusal(reply, state);
-      if (known !== tagOf(state.index, state.clusterId)) return send(reply, made, state, wanted.format);
+      if (!isKnown(state)) return send(reply, made, state, wanted.format, tagOf(state, query.table, caller));
       made.destroy();
       return reply.code(304).send();
     });
@@ -127,12 +130,16 @@ export function waitForCommittedChanges(service: ClientService, user: string): P
   });
 }
 
+type TaggedState = Pick<ExportedState, 'index' | 'clusterId'>;
+
 /**
- * The tag of a namespace state. It includes the cluster, because another cluster at the same address may have the same
- * log index.
+ * The ETag of an export. It includes the cluster, because another one at the same address may have the same log index,
+ * and the caller, who decides which rows are visible. Undefined for a table that changes without a log entry.
  */
-function tagOf(index: number | string, clusterId: string): string {
-  return `"${clusterId}:${index}"`;
+function tagOf({ index, clusterId }: TaggedState, table: TableName, caller: Caller): string | undefined {
+  if (TABLES_WITH_LOCATIONS.includes(table)) return undefined;
+  const rights = blake3(Buffer.from(JSON.stringify([caller.user, caller.groups, caller.superuser])));
+  return `"${clusterId}:${index}:${Buffer.from(rights).toString('hex', 0, 16)}"`;
 }
 
 function send(
@@ -140,10 +147,11 @@ function send(
   made: ExportStream,
   { index, timeMs, clusterId }: ExportedState,
   format: ExportFormat,
+  tag: string | undefined,
 ): FastifyReply {
   const headers: OutgoingHttpHeaders = {
     'Content-Type': MEDIA_TYPES[format],
-    ETag: tagOf(index, clusterId),
+    ...(tag !== undefined && { ETag: tag }),
     'X-Rfs-Cluster': clusterId,
     'X-Rfs-Index': String(index),
     'X-Rfs-Time': new Date(timeMs).toISOString(),
