@@ -1,4 +1,5 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
+import { type Logger, silentLogger } from '@rfs/base/log';
 import { countNonEmptyDataBlocks, owningBlockId, type Redundancy } from '@rfs/protocol/erasure-coding';
 import {
   type GenerationStampRange,
@@ -87,9 +88,10 @@ export class BlockManager {
     config: BlockManagerConfig,
     random: RandomSource,
     policyOf: StoragePolicyLookup = () => HOT_STORAGE_POLICY,
+    log: Logger = silentLogger,
   ) {
     const { status } = this;
-    const parts = createBlockManagerComponents(config, random, policyOf, status, (nowMs) => {
+    const parts = createBlockManagerComponents(config, random, policyOf, log, status, (nowMs) => {
       status.nowMs = nowMs;
     });
     this.parts = parts;

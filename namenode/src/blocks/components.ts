@@ -1,4 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
+import type { Logger } from '@rfs/base/log';
 import { BlockMapSerializer } from './block-map-serializer.js';
 import { BlockMapUpdater } from './block-map-updater.js';
 import { DatanodeCommandDispatcher } from './command-dispatcher.js';
@@ -57,6 +58,7 @@ export function createBlockManagerComponents(
   config: BlockManagerConfig,
   random: RandomSource,
   policyOf: StoragePolicyLookup,
+  log: Logger,
   status: NamenodeStatus,
   setTime: (nowMs: number) => void,
 ) {
@@ -67,7 +69,7 @@ export function createBlockManagerComponents(
   const topology = new Topology();
   const liveness = new DatanodeLiveness({ config, status });
   const datanodes = new DatanodeManager(
-    { config, topology, table, liveness },
+    { config, topology, table, liveness, log },
     {
       datanodeRegistered: (): void => placement.policy.datanodeAdded?.(),
       indexLost: (index): void => sweeper.add(index),

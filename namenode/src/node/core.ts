@@ -84,6 +84,7 @@ export async function openNamenodeCore(
     config.live((now) => blockManagerConfig(now, startedMs)),
     env.random.fork('blocks'),
     policyOf,
+    env.log,
   );
   const openMachine = (store: Store, maxBatchBytes?: number): StateMachine =>
     new StateMachine(store, blocks.events, {

@@ -1,6 +1,7 @@
 import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
 import { addToMultimap } from '@rfs/base/collections';
+import type { LogFields, Logger } from '@rfs/base/log';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import { type BlockManagerConfig, heartbeatExpiryMs } from '../config.js';
 import type {
@@ -39,6 +40,7 @@ interface Deps {
   readonly topology: Topology;
   readonly table: StorageTable;
   readonly liveness: DatanodeLiveness;
+  readonly log: Logger;
 }
 
 /**
@@ -140,7 +142,7 @@ export class DatanodeManager {
       datanode.cache.dropCommands();
       // Files may have disappeared while the datanode was stopped.
       for (const storage of datanode.storages) this.deps.table.record(storage, 'reset');
-      this.dead.delete(datanode);
+      if (this.dead.delete(datanode)) this.deps.log.info('a dead datanode has returned', logFieldsOf(datanode));
       datanode.alive = true;
       this.refreshStorages(datanode);
     }
@@ -438,6 +440,8 @@ export class DatanodeManager {
   private markDead(datanode: Datanode): void {
     datanode.alive = false;
     this.dead.add(datanode);
+    const silentMs = Math.round(this.deps.liveness.listenedMs(datanode.lastUpdateMs));
+    this.deps.log.warn('a datanode counts as dead', { ...logFieldsOf(datanode), silentMs });
     this.deps.topology.remove(datanode);
     if (datanode.underMaintenance) this.refreshStorages(datanode);
     else this.loseStorages(datanode);
@@ -456,6 +460,10 @@ export class DatanodeManager {
     this.restarting.delete(datanode);
     this.unguarded.delete(datanode);
   }
+}
+
+function logFieldsOf({ name, uuid }: Datanode): LogFields {
+  return { datanode: name, uuid };
 }
 
 function addressKey(ip: string, port: number): string {
