@@ -118,6 +118,10 @@ test('the only namenode continues a journal that has lost all its files', async 
   const [namenode] = members;
   for (const member of members) member.start();
   await untilRepaired();
+  // This flushes the store. With a store that was never flushed, the name directory would be as good as empty.
+  await namenode.stop();
+  namenode.start();
+  await untilRepaired();
   await fs('-mkdir /newest');
   await namenode.stop('SIGKILL');
   rmSync(join(namenode.nameDirectory, 'journal'), { recursive: true });
