@@ -25,6 +25,8 @@ const WORKERS = 4;
 const SMALL_DISK_BYTES = 128 << 20;
 const SETTINGS = [
   `rfs.namenode.rpc.workers=${WORKERS}`,
+  // The installed default. With that of `rfs up`, the datanodes of a hung worker are dead before the worker is replaced.
+  'dfs.namenode.heartbeat.recheck-interval=300000',
   // A namenode that was away needs a state transfer.
   ...['retained.bytes=0', 'segment.bytes=64k', 'compaction.interval=500'].map((setting) => `rfs.journal.${setting}`),
 ];
