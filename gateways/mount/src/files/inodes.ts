@@ -9,12 +9,6 @@ const DOT_SNAPSHOT = '.snapshot';
 /** The bits of checkAccess, as in access(2). */
 export const AccessBits = { READ: 4, WRITE: 2 } as const;
 
-/** A directory entry. */
-export interface InodePlace {
-  readonly parent: Inode;
-  readonly name: string;
-}
-
 /** A file, directory or link that the kernel knows. */
 export class Inode {
   /** The FUSE node id. Node ids are never reused. */
@@ -33,7 +27,7 @@ export class Inode {
    * The parent and name under which the inode was last seen. Undefined for the root, and when the name is known to be
    * gone.
    */
-  place: InodePlace | undefined;
+  place: { readonly parent: Inode; readonly name: string } | undefined;
   /** The entries of a directory that the kernel knows. */
   children: Map<string, Inode> | undefined;
   /** The FUSE lookup count: the entries returned to the kernel, minus those released by FORGET. */

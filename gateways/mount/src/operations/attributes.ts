@@ -63,7 +63,8 @@ export function attributeOperations(context: MountContext) {
       } catch (error) {
         if (errnoOf(error)?.errno !== 'ESTALE' || file === undefined || file.state === 'stale') throw error;
         // fstat(2) must work for a deleted file. The file's name is invalidated, so that the kernel looks it up again.
-        context.forgetName(inode);
+        if (inode.place !== undefined) void context.kernel.invalidateName(inode.place.parent.id, inode.place.name);
+        inodes.unplace(inode);
         return { ...context.attributesOf(inode), links: 0 };
       }
       return context.attributesOf(inode);

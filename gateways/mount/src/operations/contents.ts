@@ -138,6 +138,8 @@ export async function truncate(
   request: Omit<FuseRequestOf<'open'>, 'flags'>,
   lengthBytes: number,
 ): Promise<void> {
+  const { inode, client } = context.target(request);
+  await context.checkName(inode, client);
   const { file, handle } = await open(context, { ...request, flags: O_WRONLY });
   try {
     await file.resize(handle, lengthBytes);
@@ -154,7 +156,7 @@ async function open(
   const handle = handleOf(context, request);
   const truncates = (request.flags & O_TRUNC) !== 0;
   const { inode, client } = handle.writes ? context.writableTarget(request) : context.target(request);
-  await context.checkPath(inode, client);
+  if (truncates) await context.checkName(inode, client);
   const rewriter = handle.writes ? context.openFileOf(inode)?.rewriter : undefined;
   const rewriting = rewriter && context.descriptors.all().find((other) => other.handle === rewriter);
   // A process that has inherited the descriptor may open the file again, as `>> /dev/stderr` does.

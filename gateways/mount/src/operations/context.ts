@@ -1,14 +1,6 @@
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
-import {
-  type Inode,
-  type InodePlace,
-  InodeTable,
-  OpenFile,
-  type OpenFileDeps,
-  type OpenFileHandle,
-} from '../files/index.js';
+import { type Inode, InodeTable, OpenFile, type OpenFileDeps, type OpenFileHandle } from '../files/index.js';
 import { ErrnoError, type KernelCache, type LookupReply, type StatAttributes } from '../fuse/index.js';
-import { errnoOf } from './errors.js';
 
 /** The names and numbers of the users, or of the groups, of this machine. */
 export interface UidGidNameMap {
@@ -21,8 +13,13 @@ export interface MountContextOptions extends OpenFileDeps {
   readonly clientOf: (uid: number) => DfsClient;
   readonly users: UidGidNameMap;
   readonly groups: UidGidNameMap;
-  /** How long the kernel may cache names and attributes, unless the change feed invalidates them earlier. */
+  /** How long the kernel may cache attributes, unless the change feed invalidates them earlier. */
   readonly cacheMs: number;
+  /**
+   * Lets the kernel cache names too. Until the event of a rename arrives, a path then leads into the renamed directory.
+   * The mount cannot refuse that, because a request does not tell whether it came through a name or a descriptor.
+   */
+  readonly cachesNames: boolean;
   /** Allows access by all local users, not only by the user who mounted. */
   readonly allowsOthers: boolean;
   /** The device number of the mount as `major:minor`, if it is known. */
@@ -58,16 +55,12 @@ export class MountContext {
   readonly kernel: KernelCache;
   /** The open files, by the number that the kernel sends with each request. */
   readonly descriptors = new HandleTable<KernelFileHandle>();
-  private readonly nameCacheMs: number;
   private readonly openFiles = new Map<Inode, OpenFile>();
 
   constructor(root: FileStatus, kernel: KernelCache, options: MountContextOptions) {
     this.inodes = new InodeTable(root);
     this.kernel = kernel;
     this.options = options;
-    // All users share the kernel's name cache, and the kernel does not know the ACLs. So the namenode must check each
-    // user's path traversal.
-    this.nameCacheMs = options.allowsOthers ? 0 : options.cacheMs;
   }
 
   /** The inode of a request, and the client of its user. */
@@ -114,34 +107,13 @@ export class MountContext {
   }
 
   /**
-   * Throws ESTALE if another machine has renamed or deleted the inode or one of its ancestors, and the kernel may still
-   * have the old name. The kernel then repeats the system call without its cached names. Otherwise `> logs/today` could
-   * empty the file that is now `old-logs/today`. Normally this costs one call.
+   * Throws ESTALE if another machine has renamed the inode, and the kernel does not know it yet. Otherwise `> log` could
+   * empty the file that is now `log.1`.
    */
-  async checkPath(inode: Inode, client: DfsClient): Promise<void> {
-    if (this.nameCacheMs === 0) return;
-    const links: { inode: Inode; place: InodePlace }[] = [];
-    for (let each = inode; each.place !== undefined; each = each.place.parent)
-      links.unshift({ inode: each, place: each.place });
-    const path = links[0]?.place.parent.addressOf(links.map(({ place }) => place.name).join('/'));
-    if (path === undefined) return;
-    // A refusal may concern a new entry under an old name. If it does not, the checks of the single names repeat it.
-    const found = await client.getFileLinkInfo(path).catch((error) => {
-      if ((errnoOf(error)?.errno ?? 'EIO') === 'EIO') throw error;
-    });
-    if (found?.fileId === inode.status.fileId) return;
-    const names = await Promise.all(links.map((link) => link.inode.confirmedName(client)));
-    // A place that has changed during the check is known to the kernel.
-    const stale = links.filter((link, at) => names[at] === undefined && link.inode.place === link.place);
-    for (const link of stale) this.forgetName(link.inode);
-    if (stale.length > 0) throw new ErrnoError('ESTALE');
-  }
-
-  /** Makes the kernel look up the name again under which the inode was last seen. */
-  forgetName(inode: Inode): void {
-    // Not awaited, because the kernel needs a lock that the present request may hold.
-    if (inode.place !== undefined) void this.kernel.invalidateName(inode.place.parent.id, inode.place.name);
+  async checkName(inode: Inode, client: DfsClient): Promise<void> {
+    if (inode.place === undefined || (await inode.confirmedName(client)) !== undefined) return;
     this.inodes.unplace(inode);
+    throw new ErrnoError('ESTALE');
   }
 
   /** Gives the kernel an inode under a name. The handles of a stale file keep their inode, and the name gets a new one. */
@@ -149,7 +121,8 @@ export class MountContext {
     const known = this.inodes.known(status);
     if (known !== undefined && this.openFileOf(known)?.state === 'stale') this.inodes.supersede(known);
     const inode = this.inodes.enter(parent, name, status);
-    return { nodeId: inode.id, validMs: this.nameCacheMs, attributes: this.attributesOf(inode) };
+    const { cachesNames, cacheMs } = this.options;
+    return { nodeId: inode.id, validMs: cachesNames ? cacheMs : 0, attributes: this.attributesOf(inode) };
   }
 
   /** The inode number that programs see. */

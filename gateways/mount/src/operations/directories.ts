@@ -11,7 +11,6 @@ export function directoryOperations(context: MountContext) {
   return {
     async opendir(request) {
       const { inode, client } = context.target(request);
-      await context.checkPath(inode, client);
       // `.snapshot` is no inode, so only its listing is checked.
       if (!inode.isInSnapshot) await client.checkAccess(inode.address, AccessBits.READ);
       const listing = new OpenDirectoryListing(inode, client, inodes, clock);

@@ -66,12 +66,13 @@ interface Options {
   readonly capacityBytes?: number;
   readonly maxFileBytes?: number;
   readonly allowsOthers?: boolean;
+  readonly cachesNames?: boolean;
 }
 
 /** A mount of a directory. Its clock stands still. The local user with the id N is `userN` in the cluster. */
 async function mount(clientOf: (uid: number) => DfsClient, directory: string, path: string, options: Options) {
   const client = clientOf(TEST_ROOT_REQUEST_HEADER.uid);
-  const { capacityBytes = 10_000_000, maxFileBytes = 5_000_000, allowsOthers = false } = options;
+  const { capacityBytes = 10_000_000, maxFileBytes = 5_000_000, allowsOthers = false, cachesNames = false } = options;
   await client.mkdirs(path);
   const invalidated: string[] = [];
   const kernel = {
@@ -82,7 +83,12 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
   const random = seededRandom(path);
   const spool = new Spool({ directory, capacityBytes, maxFileBytes }, random);
   const deps = { clientOf, users: names, groups: names, clock: new VirtualClock(), random, spool };
-  const context = new MountContext((await client.getFileInfo(path))!, kernel, { ...deps, cacheMs: 1000, allowsOthers });
+  const context = new MountContext((await client.getFileInfo(path))!, kernel, {
+    ...deps,
+    cacheMs: 1000,
+    cachesNames,
+    allowsOthers,
+  });
   const files = createFuseFileSystem(context);
 
   function handleOf(

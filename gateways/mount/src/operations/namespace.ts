@@ -26,8 +26,6 @@ export function namespaceOperations(context: MountContext) {
     // /.reserved has no owner and no inode. It would show each inode a second time.
     if (status === undefined || (name === '.reserved' && status.owner === '')) {
       inodes.unplace(parent.children?.get(name));
-      // The kernel looks up each name before it creates it, so this also keeps new entries out of a renamed directory.
-      await context.checkPath(parent, client);
       throw new ErrnoError('ENOENT');
     }
     const known = inodes.known(status);
@@ -55,7 +53,6 @@ export function namespaceOperations(context: MountContext) {
    * different inode.
    */
   async function deleting(parent: Inode, name: string, client: DfsClient, call: () => Promise<void>): Promise<void> {
-    await context.checkPath(parent, client);
     const inode = parent.children?.get(name);
     const file = context.openFileOf(inode);
     // Checks access first: spooling the file ends its append, which a user without delete permission must not trigger.
@@ -94,7 +91,6 @@ export function namespaceOperations(context: MountContext) {
     if ((flags & ~RENAME_NOREPLACE) !== 0) throw new ErrnoError('EINVAL');
     const { inode: parent, client } = context.writableTarget(request);
     const { inode: newParent } = context.writableTarget({ nodeId: request.newParentId, uid });
-    if (parent !== newParent) await context.checkPath(parent, client);
     await deleting(newParent, newName, client, () =>
       client.rename2(parent.addressOf(name), newParent.addressOf(newName), { overwrite: flags === 0 }),
     );

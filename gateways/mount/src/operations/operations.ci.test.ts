@@ -4,7 +4,6 @@ import { seededRandom } from '@rfs/base/system';
 import { invalidateKernelCache } from './index.js';
 import {
   assertFailsWithErrno,
-  NO_ATTRIBUTE_CHANGES,
   O_APPEND,
   O_DSYNC,
   O_RDONLY,
@@ -67,10 +66,10 @@ test('the length of a growing file never falls', async (t) => {
   await reader.close();
 });
 
-test('the kernel may not cache directory entries of a mount that other users can access', async () => {
-  await client.mkdirs('/others/d');
-  assert.equal((await (await mount('/others')).lookup('d')).validMs, 1000);
-  assert.equal((await (await mount('/others', { allowsOthers: true })).lookup('d')).validMs, 0);
+test('the kernel may cache names only if the mount was told so', async () => {
+  await client.mkdirs('/names/d');
+  assert.equal((await (await mount('/names')).lookup('d')).validMs, 0);
+  assert.equal((await (await mount('/names', { cachesNames: true })).lookup('d')).validMs, 1000);
 });
 
 test('two mounts write alternately to one file, and a reader sees the new data', async () => {
@@ -128,32 +127,6 @@ test('a file that others have renamed loses nothing by calls with its old name',
   for (const writer of [removed, emptied, gone]) await writer.close();
   for (const name of ['removed.1', 'emptied.1'])
     assert.equal(String(await (await open(name, O_RDONLY)).read()), 'data');
-});
-
-test('a call below a directory that others have replaced is refused once, so that the kernel resolves its path again', async () => {
-  const { files, lookup, invalidated } = await mount('/swapped');
-  const at = (nodeId: number) => ({ ...TEST_ROOT_REQUEST_HEADER, nodeId });
-  const calls: Record<string, (directory: ReturnType<typeof at>, file: ReturnType<typeof at>) => Promise<unknown>> = {
-    read: async (_, file) => files.release({ ...file, ...(await files.open({ ...file, flags: O_RDONLY })) }),
-    truncate: (_, file) => files.setattr({ ...file, ...NO_ATTRIBUTE_CHANGES, lengthBytes: 0 }),
-    list: (directory) => files.opendir(directory),
-    unlink: (directory) => files.unlink({ ...directory, name: 'f' }),
-    rename: (directory) => files.rename({ ...directory, name: 'f', newParentId: 1, newName: 'moved', flags: 0 }),
-    create: (directory) => lookup('new', directory).catch((error) => error.errno === 'ENOENT' || Promise.reject(error)),
-  };
-  for (const [name, call] of Object.entries(calls)) {
-    const make = async () => (await client.create(`/swapped/${name}/inner/f`)).close();
-    await make();
-    const directory = at((await lookup('inner', at((await lookup(name)).nodeId))).nodeId);
-    const file = at((await lookup('f', directory)).nodeId);
-    await client.rename2(`/swapped/${name}`, `/swapped/${name}.old`);
-    await make();
-    await assertFailsWithErrno('ESTALE', call(directory, file));
-    assert.deepEqual(invalidated.splice(0), [`name ${name}`]);
-    // The kernel sends the same request again if the renamed directory is the working directory.
-    await call(directory, file);
-    invalidated.length = 0;
-  }
 });
 
 test('sequential and random reads that overlap in time get the right bytes', async () => {

@@ -46,7 +46,7 @@ print("ok a mapping is stored without msync")
 
 
 def replace_directory(name):
-    """Replaces a directory on one mount, while the kernel has its names on the other. Returns its path there."""
+    """Replaces a directory on one mount, after the other has used its names. Returns its path there."""
     os.makedirs(f"{a}/{name}/new")
     put(f"{a}/{name}/new/f", b"new")
     os.mkdir(f"{b}/{name}/current")
@@ -60,7 +60,8 @@ assert get(replace_directory("read") + "/f") == b"new"
 put(replace_directory("rewrite") + "/f", b"newer")
 put(replace_directory("create") + "/g", b"newer")
 os.remove(replace_directory("remove") + "/f")
-for name in "rewrite", "create", "remove":
+os.mkdir(replace_directory("mkdir") + "/d")
+for name in "rewrite", "create", "remove", "mkdir":
     assert os.listdir(f"{a}/{name}/old") == ["f"] and get(f"{a}/{name}/old/f") == b"old", name
 os.chdir(f"{b}/read/old")
 os.rename(f"{a}/read/old", f"{a}/read/older")

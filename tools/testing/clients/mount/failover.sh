@@ -5,7 +5,7 @@ source "$here/mount_lib.sh"
 UP_OPTIONS="--namenodes 3"
 start_cluster 3 dfs.blocksize=4m
 start_mount a /
-start_mount b / --cache-seconds 3600
+start_mount b / --cache-seconds 3600 --cache-names
 a=$work/a b=$work/b
 
 random_bytes 24 > "$work/data"

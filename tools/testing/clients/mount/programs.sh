@@ -8,7 +8,7 @@ start_cluster 1 dfs.replication=1 dfs.blocksize=4m dfs.heartbeat.interval=1 rfs.
 "$rfs" fs -mkdir /data
 start_mount a /data
 # It keeps everything for an hour, so only the change feed can tell it.
-start_mount b /data --cache-seconds 3600
+start_mount b /data --cache-seconds 3600 --cache-names
 a=$work/a b=$work/b
 
 tree=$work/tree

@@ -23,6 +23,7 @@ interface Arguments {
   readonly readOnly: boolean;
   readonly allowOther: boolean;
   readonly cacheSeconds: number;
+  readonly cacheNames: boolean;
   readonly spoolDir: string;
   readonly spoolSize: string | undefined;
   readonly spoolFileSize: string | undefined;
@@ -45,7 +46,13 @@ export const mountCommand: Command = {
       .option('cache-seconds', {
         type: 'number',
         default: 5,
-        describe: 'how long the kernel caches names and attributes, unless the change feed invalidates them',
+        describe: 'how long the kernel caches attributes, unless the change feed invalidates them',
+      })
+      .option('cache-names', {
+        type: 'boolean',
+        default: false,
+        describe:
+          'cache names too. This is faster, but just after another client has renamed something, a path can lead to the old file',
       })
       .option('spool-dir', {
         type: 'string',
@@ -74,6 +81,11 @@ export const mountCommand: Command = {
     if (words.length !== 2) throw new UsageError('expected a cluster path and a local directory: rfs mount PATH DIR');
     if (!(flags.cacheSeconds >= 0 && flags.cacheSeconds <= 86_400))
       throw new UsageError('--cache-seconds must be from 0 to 86400');
+    // All users share the kernel's names, and the kernel does not know the ACLs.
+    if (flags.cacheNames && flags.allowOther)
+      throw new UsageError(
+        "--cache-names does not work with --allow-other, because the namenode must check each user's paths",
+      );
     if (process.platform !== 'linux')
       throw new UsageError('FUSE mounts require Linux. For an alternative, see docs/guides/clients/nfs.md');
     await serve({ ...flags, words }, generic, context);
@@ -113,6 +125,7 @@ async function serve(args: Arguments, generic: GenericOptions, context: CommandC
       isReadOnly: args.readOnly,
       allowsOthers: args.allowOther,
       cacheMs: Math.round(args.cacheSeconds * 1000),
+      cachesNames: args.cacheNames,
       clientOf: (uid) => clients.of(args.allowOther ? uid : OWN_UID),
       // The user who mounts may have another name in the cluster.
       users: {
