@@ -1,5 +1,4 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { type Logger, silentLogger } from '@rfs/base/log';
 import { countNonEmptyDataBlocks, owningBlockId, type Redundancy } from '@rfs/protocol/erasure-coding';
 import {
   type GenerationStampRange,
@@ -83,15 +82,18 @@ export class BlockManager {
   private readonly counts = new ReplicaCounts();
   private readonly internalBlocks = new InternalBlockCounts();
 
-  /** @param policyOf returns the storage policy of a file; by default all files are HOT */
+  /**
+   * @param policyOf returns the storage policy of a file; by default all files are HOT
+   * @param livenessChanged is called when a datanode is declared dead, and when it registers after that
+   */
   constructor(
     config: BlockManagerConfig,
     random: RandomSource,
     policyOf: StoragePolicyLookup = () => HOT_STORAGE_POLICY,
-    log: Logger = silentLogger,
+    livenessChanged: (datanode: Datanode) => void = () => undefined,
   ) {
     const { status } = this;
-    const parts = createBlockManagerComponents(config, random, policyOf, log, status, (nowMs) => {
+    const parts = createBlockManagerComponents(config, random, policyOf, livenessChanged, status, (nowMs) => {
       status.nowMs = nowMs;
     });
     this.parts = parts;

@@ -1,7 +1,6 @@
 import { ByteWriter } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { type LogFields, type Logger, silentLogger } from '@rfs/base/log';
 import { HOT_STORAGE_POLICY } from '../namespace/index.js';
 import { BlockManager } from './block-manager.js';
 import { type BlockManagerConfig, DEFAULT_BLOCK_MANAGER_CONFIG } from './config.js';
@@ -78,12 +77,15 @@ export class BlockManagerHarness {
   readonly guarding = new Set<number>();
   /** The scheduling delays that datanodes report. */
   readonly delaysMs = new Map<number, number>();
-  readonly logged: LogFields[] = [];
+  readonly livenessChanges: string[] = [];
 
   constructor(config: Partial<BlockManagerConfig> = {}, seed = 1) {
-    const record: Logger['info'] = (message, fields) => void this.logged.push({ message, ...fields });
-    const log = { ...silentLogger, info: record, warn: record };
-    this.blocks = new BlockManager({ ...HARNESS_CONFIG, ...config }, testRandom(seed), () => this.policy, log);
+    this.blocks = new BlockManager(
+      { ...HARNESS_CONFIG, ...config },
+      testRandom(seed),
+      () => this.policy,
+      ({ hostAndPort, alive }) => this.livenessChanges.push(`${hostAndPort} ${alive ? 'alive' : 'dead'}`),
+    );
   }
 
   /** Registers `count` datanodes on `racks` racks. Each one sends a heartbeat. */

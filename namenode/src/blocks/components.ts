@@ -1,12 +1,11 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { Logger } from '@rfs/base/log';
 import { BlockMapSerializer } from './block-map-serializer.js';
 import { BlockMapUpdater } from './block-map-updater.js';
 import { DatanodeCommandDispatcher } from './command-dispatcher.js';
 import type { BlockManagerConfig } from './config.js';
 import { DatanodeMessageHandler } from './datanode-message-handler.js';
 import { ClientLocator } from './datanodes/client-locator.js';
-import { DatanodeManager } from './datanodes/datanode-manager.js';
+import { type DatanodeListener, DatanodeManager } from './datanodes/datanode-manager.js';
 import { DatanodeLiveness } from './datanodes/liveness.js';
 import { Topology } from './datanodes/topology.js';
 import { InvalidationRetrier } from './deletion/invalidation-retrier.js';
@@ -58,7 +57,7 @@ export function createBlockManagerComponents(
   config: BlockManagerConfig,
   random: RandomSource,
   policyOf: StoragePolicyLookup,
-  log: Logger,
+  livenessChanged: DatanodeListener['livenessChanged'],
   status: NamenodeStatus,
   setTime: (nowMs: number) => void,
 ) {
@@ -69,9 +68,10 @@ export function createBlockManagerComponents(
   const topology = new Topology();
   const liveness = new DatanodeLiveness({ config, status });
   const datanodes = new DatanodeManager(
-    { config, topology, table, liveness, log },
+    { config, topology, table, liveness },
     {
       datanodeRegistered: (): void => placement.policy.datanodeAdded?.(),
+      livenessChanged,
       indexLost: (index): void => sweeper.add(index),
       datanodeLost: (datanode): void => {
         leases.release(datanode);

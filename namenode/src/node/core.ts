@@ -84,7 +84,11 @@ export async function openNamenodeCore(
     config.live((now) => blockManagerConfig(now, startedMs)),
     env.random.fork('blocks'),
     policyOf,
-    env.log,
+    ({ alive, name: datanode, uuid, lastUpdateMs }) => {
+      const silentMs = Math.round(env.clock.monotonicMs() - lastUpdateMs);
+      if (alive) env.log.info('a dead datanode has returned', { datanode, uuid });
+      else env.log.warn('a datanode counts as dead', { datanode, uuid, silentMs });
+    },
   );
   const openMachine = (store: Store, maxBatchBytes?: number): StateMachine =>
     new StateMachine(store, blocks.events, {

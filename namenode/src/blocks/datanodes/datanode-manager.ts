@@ -1,7 +1,6 @@
 import { parseAddress } from '@rfs/base/address';
 import { unreachable } from '@rfs/base/assert';
 import { addToMultimap } from '@rfs/base/collections';
-import type { LogFields, Logger } from '@rfs/base/log';
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import { type BlockManagerConfig, heartbeatExpiryMs } from '../config.js';
 import type {
@@ -33,6 +32,8 @@ export interface DatanodeListener {
   indexLost(index: number): void;
   /** The datanode died or was replaced. Its queued work has not been cleared yet. */
   datanodeLost(datanode: Datanode): void;
+  /** The datanode was declared dead, or has registered after that. */
+  livenessChanged(datanode: Datanode): void;
 }
 
 interface Deps {
@@ -40,7 +41,6 @@ interface Deps {
   readonly topology: Topology;
   readonly table: StorageTable;
   readonly liveness: DatanodeLiveness;
-  readonly log: Logger;
 }
 
 /**
@@ -142,8 +142,8 @@ export class DatanodeManager {
       datanode.cache.dropCommands();
       // Files may have disappeared while the datanode was stopped.
       for (const storage of datanode.storages) this.deps.table.record(storage, 'reset');
-      if (this.dead.delete(datanode)) this.deps.log.info('a dead datanode has returned', logFieldsOf(datanode));
       datanode.alive = true;
+      if (this.dead.delete(datanode)) this.listener.livenessChanged(datanode);
       this.refreshStorages(datanode);
     }
     const predecessor = this.byHostName.get(datanode.hostAndPort);
@@ -440,8 +440,7 @@ export class DatanodeManager {
   private markDead(datanode: Datanode): void {
     datanode.alive = false;
     this.dead.add(datanode);
-    const silentMs = Math.round(this.deps.liveness.listenedMs(datanode.lastUpdateMs));
-    this.deps.log.warn('a datanode counts as dead', { ...logFieldsOf(datanode), silentMs });
+    this.listener.livenessChanged(datanode);
     this.deps.topology.remove(datanode);
     if (datanode.underMaintenance) this.refreshStorages(datanode);
     else this.loseStorages(datanode);
@@ -460,10 +459,6 @@ export class DatanodeManager {
     this.restarting.delete(datanode);
     this.unguarded.delete(datanode);
   }
-}
-
-function logFieldsOf({ name, uuid }: Datanode): LogFields {
-  return { datanode: name, uuid };
 }
 
 function addressKey(ip: string, port: number): string {

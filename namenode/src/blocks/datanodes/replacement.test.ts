@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { BlockManagerHarness, testDatanodeUuid } from '../cluster.fixture.js';
+import { BlockManagerHarness } from '../cluster.fixture.js';
 import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 
 const dead = ({ blocks }: BlockManagerHarness): string[] =>
@@ -41,11 +41,7 @@ test('if its replacement registers first, a datanode is declared dead when it mi
   cluster.heartbeat(2);
   cluster.received(1, 1001, 100, 2);
   assert.deepEqual([dead(cluster), cluster.where(1)], [[], [0, 1, 2]]);
-  const { name: datanode, uuid } = cluster.blocks.datanodes.get(testDatanodeUuid(2))!;
-  assert.deepEqual(cluster.logged, [
-    { message: 'a datanode counts as dead', datanode, uuid, silentMs: 7000 },
-    { message: 'a dead datanode has returned', datanode, uuid },
-  ]);
+  assert.deepEqual(cluster.livenessChanges, ['host2:9866 dead', 'host2:9866 alive']);
 });
 
 test('a datanode that has run beside another one of the same name is not replaced by it', () => {

@@ -38,16 +38,8 @@ async function send(harness: AuthzHarness, operation: Operation, { dir, out }: P
   const files = createFuseFileSystem(
     new MountContext((await harness.admin.dfs.getFileInfo('/'))!, kernel, {
       clientOf: (uid) => (uid === UID ? harness.user : harness.admin).dfs,
-      ...{
-        users: names,
-        groups: names,
-        clock: new VirtualClock(),
-        random,
-        spool,
-        cacheMs: 1000,
-        cachesNames: false,
-        allowsOthers: true,
-      },
+      ...{ users: names, groups: names, clock: new VirtualClock(), random, spool },
+      ...{ cacheMs: 1000, cachesNames: false, allowsOthers: true },
     }),
   );
   const find = async (path: string) => {
