@@ -10,6 +10,11 @@ const MAKE_SPACE = advice(
   'rfs fs -expunge -immediate',
 );
 const START_NAMESERVICE = advice('Start the namenodes of that nameservice. The Federation page lists them.');
+/** The next step if there is no leader although no member is known to be down. */
+export const CHECK_MEMBERS = advice(
+  'If this lasts, check the state and the condition of each member:',
+  'rfs haadmin -status',
+);
 
 /**
  * The next step for each cause, by the kind of its status message. A message without advice is a consequence of another

@@ -240,6 +240,15 @@ test('the overview reports a lost quorum and names the missing members', () => {
   );
 });
 
+test('without a leader, the advice is to start members only if one does not respond', () => {
+  const adviceFor = (reachable: boolean) => {
+    const members = [member(1, undefined), member(2, true), member(3, reachable)];
+    return stateOf({ group: { leading: false, leader: 0, members } }).sentences[0]?.advice?.text ?? '';
+  };
+  assert.match(adviceFor(false), /^Start the members/);
+  assert.match(adviceFor(true), /the condition of each member/);
+});
+
 test('a forecast is a warning only if the cluster will be full within a week', () => {
   const levelOf = (days: number) =>
     stateOf({ forecast: { bytesPerDay: 1, basisMs: 7 * 86_400_000, fullInMs: days * 86_400_000 } }).level;

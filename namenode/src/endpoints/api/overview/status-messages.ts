@@ -7,7 +7,7 @@ import type { OtherNameserviceStates } from '../../../federation/index.js';
 import { type DescribeGroupResponseProto, MemberRole } from '../../../generated/raft.js';
 import type { DatanodeStatusSnapshot, NamenodeStatusSnapshot } from '../../http/index.js';
 import type { ClusterOverview, ClusterStatusMessage, StatusSeverity, SuggestedNextStep } from '../schemas/overview.js';
-import { failedDiskAdvice, OPERATOR_ADVICE_BY_CAUSE } from './advice.js';
+import { CHECK_MEMBERS, failedDiskAdvice, OPERATOR_ADVICE_BY_CAUSE } from './advice.js';
 import type { MemberOutageTracker } from './member-outage-tracker.js';
 import { datanodeLabel, formatCapitalizedCount, formatShortNameList } from './message-formatting.js';
 import { otherNameserviceHealthFindings, otherNameserviceReports } from './nameservices.js';
@@ -222,9 +222,10 @@ function leadership({ group }: ClusterHealthInputs): HealthFinding[] {
   const voters = group.members.filter(({ voter }) => voter).length;
   const text = isQuorumLost(group)
     ? `The quorum is lost: ${absent.length} of ${voters} voting members ${absent.length === 1 ? 'does' : 'do'} not respond (${formatShortNameList(absent)}). Client requests are blocked.`
-    : 'There is no active namenode. Client requests are blocked until one is elected, which requires a majority of ' +
-      'the namenodes and journal nodes.';
-  return [finding('no-leader', 'danger', text, openPage('See which members are running', 'namenodes'))];
+    : 'There is no active namenode. Client requests are blocked until one is elected, which requires an intact store ' +
+      'and a majority of the namenodes and journal nodes.';
+  const found = finding('no-leader', 'danger', text, openPage('See which members are running', 'namenodes'));
+  return [absent.length > 0 ? found : { ...found, advice: CHECK_MEMBERS }];
 }
 
 function absentVoters({ members, self }: ClusterHealthInputs['group']): string[] {

@@ -25,9 +25,10 @@ function statusWith(differences: Readonly<Record<number, Partial<RaftGroupDescri
 
 test('a member counts as unreachable when a different node answers at its address', async () => {
   // The second member has lost its disk and does not belong to a group yet.
-  const { members } = await statusWith({ 2: { self: 0 } });
+  const status = await statusWith({ 2: { self: 0 } });
+  assert.deepEqual(formatRaftGroupStatus(status).match(/^The node at \S+ responds/gm), ['The node at host:2 responds']);
   assert.deepEqual(
-    members.map(({ name, state, term }) => [name, state, term]),
+    status.members.map(({ name, state, term }) => [name, state, term]),
     [
       ['namenode1', 'active', 3],
       ['namenode2', 'unreachable', undefined],

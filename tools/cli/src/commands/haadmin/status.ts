@@ -29,6 +29,8 @@ export interface RaftMemberStatus {
   readonly fetchedPercent: number | undefined;
   /** Why the member refuses changes, while another Raft group serves the same cluster. */
   readonly conflict?: string | undefined;
+  /** Why the member is unreachable although a node responds at its address. */
+  readonly replacement?: string | undefined;
   /** Undefined for a member that does not respond. */
   readonly integrity?: (Omit<MemberIntegrityProto, 'condition'> & { readonly condition: string }) | undefined;
 }
@@ -55,7 +57,9 @@ export async function fetchRaftGroupStatus(admin: RaftGroupAdminClient): Promise
   const members = await Promise.all(
     group.members.map(async (listed): Promise<RaftMemberStatus> => {
       const { member } = listed;
-      const own = await describeOne(admin, member.rpc, member.id);
+      const response = await describeOne(admin, member.rpc);
+      // A node that lost its disk responds at the same address, but is not that member any more.
+      const own = response?.self === member.id ? response : undefined;
       const role = member.role === ROLE_JOURNAL ? 'journal' : 'namenode';
       const integrity = own?.members.find((each) => each.member.id === member.id)?.integrity;
       const matched = listed.matchIndex;
@@ -79,6 +83,7 @@ export async function fetchRaftGroupStatus(admin: RaftGroupAdminClient): Promise
             : Math.max(0, group.lastIndex - matched),
         fetchedPercent: own?.fetchedPercent,
         conflict: own?.conflict,
+        replacement: response === own ? undefined : replacementText(member),
         integrity: integrity && { ...integrity, condition: formatIntegrityCondition(integrity.condition) },
       };
     }),
@@ -123,7 +128,7 @@ export function formatRaftGroupStatus(status: RaftGroupStatus, nowMs = systemClo
     each.integrity?.condition,
     each.integrity && formatLastScrubAge(each.integrity, nowMs),
   ]);
-  const reported = new Set(members.flatMap(({ conflict, integrity }) => [conflict, integrity?.problem]));
+  const reported = new Set(members.flatMap((each) => [each.conflict, each.replacement, each.integrity?.problem]));
   const problems = [...reported].flatMap((problem) => (problem === undefined ? [] : ['', problem]));
   const title = `Cluster ${clusterId}, term ${term}, leader ${leader ?? 'nobody'}`;
   const releases = groupDaemonsByRelease(status);
@@ -153,18 +158,17 @@ function stateText({ state, fetchedPercent }: RaftMemberStatus): string {
   return fetchedPercent === undefined ? state : `${state}, fetching snapshot ${fetchedPercent}%`;
 }
 
-/**
- * What a member reports about itself. A node that lost its disk responds at the same address, but is not that member
- * any more.
- */
-async function describeOne(
-  admin: RaftGroupAdminClient,
-  rpc: string,
-  id: number,
-): Promise<RaftGroupDescription | undefined> {
+function replacementText({ name, rpc }: Pick<RaftMemberStatus, 'name' | 'rpc'>): string {
+  return (
+    `The node at ${rpc} responds, but its name directory does not hold the journal of ${name}. Check that the right disk is ` +
+    'mounted. If the directory is lost, see "Replace a namenode disk" in docs/guides/emergencies/lost-disk.md.'
+  );
+}
+
+/** What the node at an address reports about itself; undefined if it does not respond. */
+async function describeOne(admin: RaftGroupAdminClient, rpc: string): Promise<RaftGroupDescription | undefined> {
   try {
-    const own = await admin.group(rpc, 'describe', {});
-    return own.self === id ? own : undefined;
+    return await admin.group(rpc, 'describe', {});
   } catch (error) {
     if (error instanceof FailureError) return undefined;
     throw error;
