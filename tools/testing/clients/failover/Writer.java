@@ -31,7 +31,8 @@ public final class Writer {
     byte[] content = new byte[4096];
     Configuration conf = new Configuration();
     String timeoutMs = System.getenv("RPC_TIMEOUT_MS");
-    if (timeoutMs != null) conf.set("ipc.client.rpc-timeout.ms", timeoutMs);
+    // A client of one namenode cannot fail over, so it must wait for the election.
+    if (timeoutMs != null && name.endsWith("-all")) conf.set("ipc.client.rpc-timeout.ms", timeoutMs);
     for (int i = 0; !Files.exists(Paths.get(stopFile)); i++) {
       random.nextBytes(content);
       String path = String.format("/load/%s/%d/%d", name, i / 1000, i);
