@@ -7,6 +7,7 @@ import { namenodesWithFallbacks } from '@rfs/client/namenodes';
 import { Credentials } from '@rfs/protocol/rpc';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import { BODY_CHUNK_BYTES } from '../http/index.js';
+import { OpenFileCache } from './open-file-cache.js';
 import type { FileSystemPool, PooledFileSystem, RequestUser } from './options.js';
 import { UserFileSystem } from './user-file-system.js';
 
@@ -57,12 +58,14 @@ export class DfsClientPool implements FileSystemPool {
   private readonly entries = new Map<string, PooledClient>();
   /** All open clients, including replaced ones that are still in use. */
   private readonly all = new Set<PooledClient>();
+  private readonly openFiles: OpenFileCache;
   private opened = 0;
   /** Shared by all clients, because one with a token is replaced after seconds. */
   private slowDatanodes: DfsClient['slowDatanodes'] | undefined;
 
   constructor(options: DfsClientPoolOptions) {
     this.options = options;
+    this.openFiles = new OpenFileCache(options.clock);
   }
 
   acquire(authority: string, user: RequestUser): PooledFileSystem & { readonly client: DfsClient } {
@@ -121,7 +124,12 @@ export class DfsClientPool implements FileSystemPool {
     });
     this.slowDatanodes = client.slowDatanodes;
     const untilMs = token === undefined ? Number.POSITIVE_INFINITY : clock.monotonicMs() + TOKEN_CHECK_MS;
-    const entry: PooledClient = { files: new UserFileSystem(client, clock), untilMs, users: 0, idle: undefined };
+    const entry: PooledClient = {
+      files: new UserFileSystem(client, this.openFiles),
+      untilMs,
+      users: 0,
+      idle: undefined,
+    };
     this.entries.set(key, entry);
     this.all.add(entry);
     return entry;

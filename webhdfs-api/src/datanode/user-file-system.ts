@@ -1,7 +1,6 @@
-import type { Clock } from '@rfs/base/env';
 import type { DfsClient } from '@rfs/client/dfs';
 import type { CreateOptions, DfsDataClient, ReadableFile, WritableFile } from '../operations/index.js';
-import { OpenFileCache } from './open-file-cache.js';
+import type { FileOpener, OpenFileCache } from './open-file-cache.js';
 
 /**
  * Clients seek often and then drop the rest of a response. With more read-ahead, data would be read for nothing, and
@@ -13,14 +12,15 @@ const READ_AHEAD_BYTES = 256 * 1024;
 export class UserFileSystem implements DfsDataClient {
   readonly client: DfsClient;
   private readonly openFiles: OpenFileCache;
+  private readonly opener: FileOpener = (path) => this.client.open(path, { readAheadBytes: READ_AHEAD_BYTES });
 
-  constructor(client: DfsClient, clock: Clock) {
+  constructor(client: DfsClient, openFiles: OpenFileCache) {
     this.client = client;
-    this.openFiles = new OpenFileCache((path) => client.open(path, { readAheadBytes: READ_AHEAD_BYTES }), clock);
+    this.openFiles = openFiles;
   }
 
   open(path: string, redirectId: string | undefined): Promise<ReadableFile> {
-    return this.openFiles.open(path, redirectId);
+    return this.openFiles.open(this.opener, path, redirectId);
   }
 
   create(path: string, options: CreateOptions): Promise<WritableFile> {
