@@ -9,6 +9,7 @@ import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
 import { openLmdbStore } from '@rfs/namenode/store';
 import { NamespaceExporter } from './exports.js';
 import { type ExportedState, ExportJob, type ExportRequest } from './job.js';
+import { TABLE_NAMES } from './tables/table.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'rfs-exports-'));
 const store = openLmdbStore(join(directory, 'store'));
@@ -84,6 +85,16 @@ test('an export has everything that was applied before, and nothing that comes l
   assert.equal(lines.length, 102);
   assert.ok(later > 0);
   assert.equal((await directories()).lines.length, 102 + later);
+});
+
+test('an export is repeatable unless it shows the locations of replicas', () => {
+  const request = { path: '/', format: 'csv', columns: undefined, rows: false, defaultPolicy: 7 } as const;
+  const repeatable = TABLE_NAMES.filter((table) => {
+    const job = ExportJob.begin(store, { ...request, table, user: 'root', groups: [], superuser: true });
+    assert.ok(!isFailure(job));
+    return job.state.isRepeatable;
+  });
+  assert.deepEqual(repeatable, ['files', 'directories']);
 });
 
 test('a user gets what they may list, and is refused what they may not read', async () => {

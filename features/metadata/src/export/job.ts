@@ -43,6 +43,8 @@ const TABLES: Readonly<Record<TableName, new (source: TableSource) => ExportTabl
   replicas: ReplicasTable,
 };
 
+const TABLES_WITH_LOCATIONS: readonly TableName[] = ['blocks', 'replicas'];
+
 /** What to export, and for whom. All of it can be sent to another thread. */
 export interface ExportRequest {
   readonly path: string;
@@ -77,6 +79,11 @@ export interface ExportedState {
   readonly index: number | string;
   readonly timeMs: number;
   readonly clusterId: string;
+  /**
+   * True if the caller gets the same rows until the next log entry. The locations of replicas are not in the log, and
+   * access policies can depend on the time and on the caller's address.
+   */
+  readonly isRepeatable: boolean;
 }
 
 /** The number of entries between two checks of the size of the columns. */
@@ -126,7 +133,12 @@ export class ExportJob {
     const tree = liveOrSnapshotTreeAt(stored.tree, path);
     const top = getReadableInode(tree, caller, path, 'File does not exist: ');
     if (isFailure(top)) return top;
-    const state = { index: stored.state.appliedIndex, timeMs: stored.state.timeMs, clusterId: stored.clusterId };
+    const state = {
+      index: stored.state.appliedIndex,
+      timeMs: stored.state.timeMs,
+      clusterId: stored.clusterId,
+      isRepeatable: stored.tree.authorizer === undefined && !TABLES_WITH_LOCATIONS.includes(request.table),
+    };
     const source = { tree, caller, defaultPolicy: storagePolicyById(request.defaultPolicy) };
     const job = new ExportJob(request, state, source, (visit) => new TreeWalk(tree, caller, top, path, visit));
     const names = job.table.columns.map(({ facts }) => facts.name);

@@ -21,7 +21,7 @@ const open = (t: TestContext) =>
             return { more: () => undefined, stop: () => undefined };
           }
           if (path === '/secret') listener.refused(failure('AccessControlException', user));
-          else listener.begun({ index: 7, timeMs: 0, clusterId: 'CID' });
+          else listener.begun({ index: 7, timeMs: 0, clusterId: 'CID', isRepeatable: table !== 'blocks' });
           let pieces = 0;
           const more = (): void => {
             if (++pieces < 4) listener.chunk(Buffer.from(`${table}${pieces} `));
@@ -66,7 +66,8 @@ test('an earlier export is confirmed only for its cluster, state and user, and o
   assert.equal(await again('user.name=ann', tag.replace('CID', 'OTHER')), 200);
   assert.equal(await again('user.name=ann', tag.replace(':7:', ':6:')), 200);
   assert.equal(await again('user.name=bob'), 200);
-  for (const table of ['blocks', 'replicas']) assert.equal(await again(`user.name=ann&table=${table}`), 200);
+  for (const other of ['table=blocks', 'path=/other']) assert.equal(await again(`user.name=ann&${other}`), 200);
+  assert.equal((await request('/api/v1/export?table=blocks')).headers.get('etag'), null);
 });
 
 test('one user cannot occupy all slots for concurrent exports', async (t) => {

@@ -24,8 +24,14 @@ import type { ClientService } from '@rfs/protocol/service';
 import { Type } from '@sinclair/typebox';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { StartExport } from '../export/exports.js';
-import { EXPORT_FORMATS, type ExportedState, type ExportFormat, toExportThreadCaller } from '../export/job.js';
-import { TABLE_NAMES, TABLES_WITH_LOCATIONS, type TableName } from '../export/tables/table.js';
+import {
+  EXPORT_FORMATS,
+  type ExportedState,
+  type ExportFormat,
+  type ExportRequest,
+  toExportThreadCaller,
+} from '../export/job.js';
+import { TABLE_NAMES } from '../export/tables/table.js';
 import { ExportStream } from './export-stream.js';
 import { createFederatedExporter, type FederatedExportOptions } from './federated-export.js';
 
@@ -85,8 +91,9 @@ export class ExportEndpoint {
       if (late !== undefined) return sendHttpRefusal(reply, late);
       const isJoined = fingerprint === undefined && (nameservices?.gatherer.count ?? 1) > 1;
       const known = request.headers['if-none-match'];
-      const isKnown = (state: TaggedState) => known !== undefined && known === tagOf(state, query.table, caller);
-      if (!isJoined && isKnown({ index: service.stateId, clusterId: group().clusterId })) return reply.code(304).send();
+      // Only a repeatable export has been sent with a tag.
+      if (!isJoined && known === tagOf({ index: service.stateId, clusterId: group().clusterId }, query, caller))
+        return reply.code(304).send();
       const { columns, ...wanted } = query;
       const { user } = caller;
       const permits = isJoined ? this.joins : this.permits;
@@ -112,7 +119,8 @@ export class ExportEndpoint {
       });
       const state = await made.state;
       if (isFailure(state)) return sendHttpRefusal(reply, state);
-      if (!isKnown(state)) return send(reply, made, state, wanted.format, tagOf(state, query.table, caller));
+      const tag = state.isRepeatable ? tagOf(state, query, caller) : undefined;
+      if (tag === undefined || tag !== known) return send(reply, made, state, wanted.format, tag);
       made.destroy();
       return reply.code(304).send();
     });
@@ -130,16 +138,17 @@ export function waitForCommittedChanges(service: ClientService, user: string): P
   });
 }
 
-type TaggedState = Pick<ExportedState, 'index' | 'clusterId'>;
-
 /**
  * The ETag of an export. It includes the cluster, because another one at the same address may have the same log index,
- * and the caller, who decides which rows are visible. Undefined for a table that changes without a log entry.
+ * and the caller, who decides which rows are visible.
  */
-function tagOf({ index, clusterId }: TaggedState, table: TableName, caller: Caller): string | undefined {
-  if (TABLES_WITH_LOCATIONS.includes(table)) return undefined;
-  const rights = blake3(Buffer.from(JSON.stringify([caller.user, caller.groups, caller.superuser])));
-  return `"${clusterId}:${index}:${Buffer.from(rights).toString('hex', 0, 16)}"`;
+function tagOf(
+  { index, clusterId }: Pick<ExportedState, 'index' | 'clusterId'>,
+  { path, table }: Pick<ExportRequest, 'path' | 'table'>,
+  { user, groups, superuser }: Caller,
+): string {
+  const request = blake3(Buffer.from(JSON.stringify([path, table, user, groups, superuser])));
+  return `"${clusterId}:${index}:${Buffer.from(request).toString('hex', 0, 16)}"`;
 }
 
 function send(

@@ -87,7 +87,12 @@ async function openParts(
   for (const [at, owner] of scope.owners.entries()) indexes[owner] = header(at, 'x-rfs-index');
   const timeMs = maxOf(responses.map((_, at) => Date.parse(header(at, 'x-rfs-time'))));
   return {
-    state: { index: indexes.join('.'), timeMs, clusterId: header(0, 'x-rfs-cluster') },
+    state: {
+      index: indexes.join('.'),
+      timeMs,
+      clusterId: header(0, 'x-rfs-cluster'),
+      isRepeatable: responses.every(({ headers }) => headers.has('etag')),
+    },
     parts: scope.owners.map((owner, at) => nameservices.bodyOf(owner, responses[at] as Response)),
   };
 }

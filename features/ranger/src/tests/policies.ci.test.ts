@@ -233,6 +233,10 @@ test('every nameservice of a federation gets the policies of the root, also for 
   await site.start(['--nameservices', '2'], [`rfs.ranger.policy.file=${site.directory}/lake.json`]);
   assert.match(await site.rfs('federation', 'move', '/open', 'ns2'), /ns2/);
   await until('the policies apply', async () => (await site.listings()) === ALICE_DENIED);
+  // A policy can depend on the time and the address, so an earlier export must not be confirmed.
+  const exported = await fetch(`${site.http}/api/v1/export?user.name=bob&format=csv`);
+  assert.match(await exported.text(), /^path,/);
+  assert.equal(exported.headers.get('etag'), null);
   const rename = (user: string, from: string, to: string) => site.call(user, 'PUT', from, `RENAME&destination=${to}`);
   assert.equal(await rename('alice', '/closed/sales/q1', '/open/secret/q1'), 403);
   assert.equal(await rename('bob', '/closed/sales/q1', '/open/q1'), 403);

@@ -5,8 +5,6 @@ import type { Column, ColumnDefinition } from '../formats/column.js';
 /** The tables of the namespace. */
 export const TABLE_NAMES = ['files', 'directories', 'blocks', 'replicas'] as const;
 export type TableName = (typeof TABLE_NAMES)[number];
-/** The tables that also show what the datanodes have reported. */
-export const TABLES_WITH_LOCATIONS: readonly TableName[] = ['blocks', 'replicas'];
 
 /** What the rows of a table are made from. */
 export interface TableSource {
