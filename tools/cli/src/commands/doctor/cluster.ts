@@ -44,7 +44,6 @@ export async function checkCluster(
   requestFromLeader: (isInSafeMode: boolean) => Promise<readonly DoctorFinding[]>,
 ): Promise<readonly DoctorFinding[]> {
   const found: DoctorFinding[] = [];
-  let overview: ClusterOverview | undefined;
   const responses = await Promise.all(
     configuredHttpAddresses(authority, client.options.config).map(async (address) => {
       const beganMs = clock.nowMs();
@@ -60,10 +59,9 @@ export async function checkCluster(
       unreachable.push({ name, reason: response });
       continue;
     }
-    // A namenode that has just started may not know the leader that the others know.
-    if (overview === undefined || (overview.leader === null && response.leader !== null)) overview = response;
     found.push(clockSkewFinding(name, response.atMs - middleMs, uncertaintyMs));
   }
+  const overview = bestInformed(responses.flatMap(({ response }) => (typeof response === 'string' ? [] : [response])));
   pushAll(
     found,
     unreachable.map(({ name, reason }) => unreachableNamenodeFinding(name, reason, overview?.namenodes)),
@@ -86,6 +84,17 @@ export async function checkCluster(
       ? [NO_LEADER]
       : await requestFromLeader(Boolean(overview.safeMode))),
   ];
+}
+
+/** A namenode that has just started may not know the leader, and one with an empty name directory knows no members. */
+export function bestInformed<Overview extends { readonly leader: unknown; readonly namenodes: readonly unknown[] }>(
+  overviews: readonly Overview[],
+): Overview | undefined {
+  return (
+    overviews.find(({ leader }) => leader !== null) ??
+    overviews.find(({ namenodes }) => namenodes.length > 0) ??
+    overviews[0]
+  );
 }
 
 /** The HTTPS ports of the namenodes, and of the live datanodes if a namenode lists them. */

@@ -8,6 +8,7 @@ import type { DoctorFinding } from '../../contract/finding.js';
 import { takeGenericOptions } from '../../hadoop/index.js';
 import {
   backupFindings,
+  bestInformed,
   clockSkewFinding,
   experimentalStoreFindings,
   statusMessageFindings,
@@ -248,4 +249,13 @@ test('the unknown name of a datanode is an error for a client that connects by n
       [[connectsByName ? 'error' : 'advice', 'wrong']],
     );
   }
+});
+
+test('the cluster is described by a namenode that knows the leader, or else by one that knows the members', () => {
+  const emptied = { leader: null, namenodes: [] };
+  const survivor = { leader: null, namenodes: ['nn1', 'nn2', 'nn3'] };
+  const follower = { ...survivor, leader: 'nn1' };
+  assert.equal(bestInformed([emptied, survivor, follower]), follower);
+  assert.equal(bestInformed([emptied, survivor]), survivor);
+  assert.equal(bestInformed([emptied]), emptied);
 });

@@ -74,7 +74,7 @@ export class RaftGroupAdminClient {
       try {
         const response = await this.group(rpc, 'describe', {});
         if (response.members.length === 0) {
-          const text = `The namenode at ${rpc} has not joined its Raft group yet, and no member responds. See its log`;
+          const text = `The namenode at ${rpc} has not joined its Raft group yet, nor has any other that responds. See its log`;
           notJoined = refusalError('IOException', text);
           continue;
         }
