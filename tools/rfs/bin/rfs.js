@@ -34,6 +34,13 @@ if (major < 20 || (major === 20 && minor < 19) || crc32 === undefined) {
   process.exit(1);
 }
 
+try {
+  process.cwd();
+} catch ({ code }) {
+  process.stderr.write(`rfs: the working directory cannot be read (${code}). Change to another directory.\n`);
+  process.exit(1);
+}
+
 let commandAt = 2;
 while (['--config', '--loglevel'].includes(process.argv[commandAt])) commandAt += 2;
 const command = (process.argv[commandAt] ?? '').toLowerCase();

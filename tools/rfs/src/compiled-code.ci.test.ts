@@ -81,6 +81,13 @@ test('a Node.js that is too old is named', () => {
   });
 });
 
+test('a deleted working directory is named', () => {
+  assert.throws(() => versionAfter('cd "$(mktemp -d)" && rmdir "$PWD" && exec 2>&1'), {
+    status: 1,
+    stdout: /^rfs: the working directory cannot be read \(ENOENT\)/m,
+  });
+});
+
 test('help texts keep no compiled code, because the command itself needs more', () => {
   assert.match(rfs('getconf', '--help'), /getconf/);
   assert.equal(existsSync(compiled), false);
