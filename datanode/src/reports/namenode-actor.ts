@@ -498,7 +498,9 @@ export class NamenodeActor implements BlockPoolActor {
   private onFailure(error: Error): number {
     const nowMs = this.options.clock.monotonicMs();
     if (error.message !== this.lastError) {
-      this.options.log.warn('this datanode currently cannot serve a namenode', { namenode: this.name, error });
+      // A refusal is a normal response, so its stack trace is not needed.
+      const reason = error instanceof FailureError ? error.message : error;
+      this.options.log.warn('this datanode currently cannot serve a namenode', { namenode: this.name, error: reason });
       this.lastError = error.message;
     }
     if (error instanceof FailureError) {

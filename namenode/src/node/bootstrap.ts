@@ -44,8 +44,10 @@ export async function mayBootstrap(deps: BootstrapDeps): Promise<boolean> {
       if (isFailure(response)) {
         if (response.code === NOT_A_MEMBER_EXCEPTION) throw otherSecret(deps, response);
         silent.push(address);
-      } else if (response.clusterId !== '') return false;
-      else if (response.bootstrapsAs !== undefined && response.bootstrapsAs < core.nodeConfig.node.name) {
+      } else if (response.clusterId !== '') {
+        log.info('another member has a file system, so this node creates none and joins that one', { address });
+        return false;
+      } else if (response.bootstrapsAs !== undefined && response.bootstrapsAs < core.nodeConfig.node.name) {
         log.info('another member was started with --bootstrap too, so this node waits for it', { address });
         return false;
       }

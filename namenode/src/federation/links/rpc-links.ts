@@ -67,7 +67,7 @@ export class FederationRpcLinks implements FederationLinks {
           connectTimeoutMs: CONNECT_TIMEOUT_MS,
           callTimeoutMs: CALL_TIMEOUT_MS,
           livenessProbe: LIVENESS,
-          reachability: new ReachabilityLog(log, 'a namenode of the federation', { address }),
+          reachability: new ReachabilityLog(log, 'a namenode', { address }),
         },
         BACKOFF,
       );

@@ -38,7 +38,7 @@ export const okToStopCommand = createCommand('rfs ok-to-stop', async (args, cont
   const found = await parseOptions('rfs ok-to-stop', parser, generic.rest, terminal);
   if (typeof found === 'number') return found;
   const { datanode: datanodes = [], namenode: namenodes = [], permanently = false } = found;
-  const names = [...datanodes, ...namenodes];
+  const names = [...new Set([...datanodes, ...namenodes])];
   if (names.length === 0 || names.some((name) => !/^[^,]+$/.test(name))) {
     throw new UsageError('--datanode or --namenode is required, with space-separated names');
   }
