@@ -19,7 +19,9 @@ test('a group refuses a trial copy of its store, and rfs restore refuses the sto
   const copyUrl = `${url}?table=copy`;
   const started: NamenodeProcess[] = [];
   const start = (words: readonly string[]) => started[started.push(new NamenodeProcess(words)) - 1] as NamenodeProcess;
+  let cluster: ProcessCluster | undefined;
   t.after(async () => {
+    await cluster?.stop();
     for (const namenode of started) await namenode.end('SIGKILL');
     execFileSync(POSTGRES, ['down', database]);
     rmSync(root, { recursive: true });
@@ -27,7 +29,7 @@ test('a group refuses a trial copy of its store, and rfs restore refuses the sto
   const trial = ['--name-dir', join(root, 'trial'), '--rpc-address', '127.0.0.1:0', '--http-address', '127.0.0.1:0'];
   const force = (store: string) => runRfs(['restore', ...trial, '--store', store, '--in-place']);
 
-  const cluster = await ProcessCluster.start(
+  cluster = await ProcessCluster.start(
     '--dir',
     join(root, 'real'),
     '--namenodes',
@@ -36,10 +38,11 @@ test('a group refuses a trial copy of its store, and rfs restore refuses the sto
     '0',
     '--store',
     url,
+    '--no-restart',
   );
   const { namenodes } = cluster.description;
   assert.match((await force(url)).err, /a running group of namenodes uses the remote store/);
-  await cluster.stop();
+  await cluster.stopNamenodes();
 
   const copy = 'CREATE TABLE copy (LIKE rfs_namespace INCLUDING ALL); INSERT INTO copy SELECT * FROM rfs_namespace';
   execFileSync('psql', [url, '--command', copy]);

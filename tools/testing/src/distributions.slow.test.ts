@@ -3,7 +3,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { DaemonProcess, NamenodeProcess, ProcessCluster, runRfs, until } from './cluster/index.js';
+import { findFreePort } from '@rfs/base/network';
+import { DaemonProcess, NamenodeProcess, runRfs, until } from './cluster/index.js';
 
 const PLACEMENT = 'org.apache.hadoop.hdfs.server.blockmanagement';
 
@@ -60,14 +61,10 @@ const DISTRIBUTIONS = {
 
 const wordsOf = (text: string): string[] => text.trim().split(/\s+/);
 
-/** Addresses of three namenodes that are free, because a cluster has just had them. */
+/** The settings for the addresses of three namenodes. */
 async function freeAddresses(): Promise<string[]> {
-  const cluster = await ProcessCluster.start('--namenodes', '3', '--datanodes', '0', '--no-flight');
-  await cluster.stop();
-  return cluster.description.namenodes.flatMap(({ rpc, http }, at) => [
-    `dfs.namenode.rpc-address.main.nn${at + 1}=${rpc}`,
-    `dfs.namenode.http-address.main.nn${at + 1}=${http}`,
-  ]);
+  const keys = [1, 2, 3].flatMap((at) => ['rpc', 'http'].map((port) => `dfs.namenode.${port}-address.main.nn${at}`));
+  return Promise.all(keys.map(async (key) => `${key}=127.0.0.1:${await findFreePort()}`));
 }
 
 for (const [name, { settings, withoutEffect }] of Object.entries(DISTRIBUTIONS)) {

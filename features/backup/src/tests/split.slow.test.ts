@@ -16,6 +16,7 @@ async function stoppedGroup(t: TestContext) {
     '--datanodes',
     '0',
     '--no-flight',
+    '--no-restart',
   );
   const started: NamenodeProcess[] = [];
   t.after(async () => {
@@ -31,7 +32,7 @@ async function stoppedGroup(t: TestContext) {
   };
   const backup = join(root, 'backup');
   for (const command of ['fs -mkdir /old', `backup ${backup}`, 'fs -mkdir /new']) await rfs(command);
-  await cluster.stop();
+  await cluster.stopNamenodes();
   const confOf = (index: number) => join(namenodes[index]!.dir, 'conf');
   return {
     run,

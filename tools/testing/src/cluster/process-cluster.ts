@@ -134,6 +134,16 @@ export class ProcessCluster {
     return { ...ending, tookMs: performance.now() - startedMs };
   }
 
+  /**
+   * Stops the namenodes of a cluster with `--no-restart`, for a test that starts its own on their ports. After `stop`,
+   * another cluster could take those, because it is rfs up that reserves them.
+   */
+  async stopNamenodes(): Promise<void> {
+    const pids = this.description.namenodes.map(({ pid }) => pid);
+    for (const pid of pids) requestProcessStop(pid);
+    await until('the namenodes have exited', () => !pids.some(isProcessAlive));
+  }
+
   private get logs(): string {
     return join(dirname(this.description.conf), 'logs');
   }
