@@ -33,8 +33,10 @@ const OUTCOMES = [
   ['rebuilt its store', /rebuilt from the journal/],
   ['fetched a store', /store of \S+ is damaged|differs from that of/],
   ['settled its last write', /has lost a write/],
-  ['overwritten or unused', /(?:)/],
 ] as const;
+const UNNOTICED = 'overwritten or unused';
+
+const outcomeOf = (log: string): string => OUTCOMES.find(([, text]) => text.test(log))?.[0] ?? UNNOTICED;
 
 /** A random position in a page that the newest transaction of a store uses, outside of the page's free space. */
 function usedInStore(path: string, random: Random): number {
@@ -138,10 +140,11 @@ async function campaign(t: TestContext, size: number): Promise<void> {
       assert.fail(`${place}: ${cause.message}`),
     );
     let { log } = victim.process!;
-    if (isSole && signal === 'SIGSTOP') {
-      // A scrub does not read the list of free pages. Damage there would otherwise end the process in a later round.
+    if (signal === 'SIGSTOP' && outcomeOf(log) === UNNOTICED) {
+      // A scrub verifies neither page headers nor the free list. Damage there would end the process in a later round.
       await victim.stop();
-      await victim.start().rpc();
+      await victim.start(environment).rpc();
+      await untilHealthy();
       log += victim.process!.log;
     }
     if (isSole) await rfs('dfsadmin -safemode wait');
@@ -155,7 +158,7 @@ async function campaign(t: TestContext, size: number): Promise<void> {
     }
     assert.equal(replicaCount(), round, place);
     assert.equal(await rfs('fs -cat /file*'), readFileSync(RFS_PROGRAM_PATH, 'utf8').repeat(round), place);
-    const [outcome] = OUTCOMES.find(([, text]) => text.test(log))!;
+    const outcome = outcomeOf(log);
     count(outcome);
     process.stdout.write(`${place}: ${outcome}\n`);
   }
