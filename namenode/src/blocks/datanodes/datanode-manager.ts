@@ -365,7 +365,11 @@ export class DatanodeManager {
    * Removes all datanodes, as after a restart. Every datanode is then told to register, and reports its replicas again.
    */
   forget(): void {
-    for (const datanode of [...this.byUuid.values()]) this.wipe(datanode);
+    for (const datanode of [...this.byUuid.values()]) {
+      // The datanode has not failed, so its liveness is not reported.
+      if (datanode.alive) this.takeOffline(datanode);
+      this.wipe(datanode);
+    }
   }
 
   /** Removes the datanode completely. If it registers again, it is a new one. */
@@ -438,9 +442,13 @@ export class DatanodeManager {
    * maintenance keeps them, because it is expected to return (HeartbeatManager.heartbeatCheck, HDFS-7877).
    */
   private markDead(datanode: Datanode): void {
+    this.takeOffline(datanode);
+    this.listener.livenessChanged(datanode);
+  }
+
+  private takeOffline(datanode: Datanode): void {
     datanode.alive = false;
     this.dead.add(datanode);
-    this.listener.livenessChanged(datanode);
     this.deps.topology.remove(datanode);
     if (datanode.underMaintenance) this.refreshStorages(datanode);
     else this.loseStorages(datanode);

@@ -59,3 +59,9 @@ test('a datanode in the default rack moves to its rack as soon as that is known'
   cluster.heartbeat(1);
   assert.equal(cluster.blocks.topology.findRack('/zone')?.datanodes.length, 1);
 });
+
+test('datanodes that a namenode forgets for a new state are not reported as dead', () => {
+  const cluster = withBlock();
+  cluster.blocks.datanodes.forget();
+  assert.deepEqual([cluster.blocks.datanodeReport('ALL'), cluster.livenessChanges], [[], []]);
+});
