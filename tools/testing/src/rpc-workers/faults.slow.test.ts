@@ -13,9 +13,8 @@ import {
   killHard,
   ProcessCluster,
   requestProcessStop,
-  resumeProcess,
+  runRfs,
   STABLE_LEADER_ARGS,
-  suspendProcess,
   until,
 } from '../cluster/index.js';
 
@@ -110,11 +109,10 @@ test('a worker of the leader dies, and one of a standby', () =>
 
 test('a standby fetches the state of another namenode', () =>
   underLoad(async () => {
-    const [active, { id, pid, dir }] = [await namenodeIn('active'), await namenodeIn('standby')];
-    suspendProcess(pid);
-    const reached = await metric(active, 'rfs_committed_index');
-    await until('the journal is cut', async () => (await metric(active, 'rfs_journal_first_index')) > reached + 1);
-    resumeProcess(pid);
+    // A pause would not do: the load stops with the standby, which then finds the missing entries in its socket.
+    const { id, dir } = await namenodeIn('standby');
+    const { code, err } = await runRfs(['haadmin', '-repair', id], { HADOOP_CONF_DIR: cluster.description.conf });
+    assert.equal(code, 0, err);
     await until(`${id} has a new state`, () => existsSync(join(dir, 'name', 'installed-state')));
   }));
 
