@@ -183,7 +183,7 @@ export class ExportJob {
 /** The file-level metadata, for formats that support it. */
 export function footerMetadataOfExport(
   { path, table }: Pick<ExportRequest, 'path' | 'table'>,
-  { index, timeMs, clusterId }: ExportedState,
+  { index, timeMs, clusterId }: Omit<ExportedState, 'isRepeatable'>,
 ): Record<string, string> {
   return {
     'rfs.index': String(index),

@@ -14,7 +14,7 @@ import { type ExportedState, ExportJob, type ExportRequest, footerMetadataOfExpo
 export function exportFromStores(
   stores: readonly StoreReader[],
   request: ExportRequest,
-  state: ExportedState,
+  state: Omit<ExportedState, 'isRepeatable'>,
 ): AsyncIterable<Uint8Array> | Failure {
   const root = stores[ROOT_GROUP] as StoreReader;
   const federation = openReadOnlyNamespace(root)?.tree.federation;
