@@ -1,21 +1,24 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
 import { formatWithBinaryPrefix } from '@rfs/base/java-text';
 import { type CachePoolEntryProto, DatanodeReportTypeProto } from '@rfs/protocol/messages';
-import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
 import { allCachePools } from '../caching/index.js';
 import type { DfsAdminClient } from '../dfsadmin/index.js';
+import { runAdminCheck } from './probes.js';
 
-const TIMEOUT_MS = 3000;
 const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';
 
 /**
  * Checks whether the targets of the cache directives are cached, and closes `admin`. Without a pool there is no
  * finding.
  */
-export async function checkCaching(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
-  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
-  try {
+export function checkCaching(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
+  const check = {
+    timeoutMs: 3000,
+    notChecked: 'The cache pools were not checked',
+    next: `${SEE_STATS} as a superuser.`,
+  };
+  return runAdminCheck(admin, clock, check, async () => {
     const pools = await allCachePools(admin);
     if (pools.length === 0) return [];
     const { di } = await admin.namenodes.call('getDatanodeReport', { type: DatanodeReportTypeProto.LIVE });
@@ -23,18 +26,7 @@ export async function checkCaching(admin: DfsAdminClient, clock: Clock): Promise
       pools,
       di.reduce((sum, { cacheCapacity = 0 }) => sum + cacheCapacity, 0),
     );
-  } catch (error) {
-    if (!(error instanceof FailureError)) throw error;
-    return [
-      inconclusiveFinding(
-        `The cache pools were not checked: ${error.message.split('\n')[0]}`,
-        `${SEE_STATS} as a superuser.`,
-      ),
-    ];
-  } finally {
-    timer.cancel();
-    admin.close();
-  }
+  });
 }
 
 /** @param capacityBytes the memory that all live datanodes may lock */

@@ -1,25 +1,27 @@
 import { type Config, namenodeOptions } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
 import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
-import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
 import type { DfsAdminClient } from '../dfsadmin/index.js';
-
-const TIMEOUT_MS = 3000;
+import { runAdminCheck } from './probes.js';
 
 /** The settings that are read here. */
 export const EC_CHECK_SETTINGS = { defaultEcPolicy: namenodeOptions.defaultEcPolicy };
 
 /** Asks whether there are enough datanodes and racks for each enabled policy, and closes `admin`. Only for superusers. */
-export async function checkErasureCoding(
+export function checkErasureCoding(
   admin: DfsAdminClient,
   config: Config,
   clock: Clock,
 ): Promise<readonly DoctorFinding[]> {
   const { namenodes } = admin;
-  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
-  try {
+  const check = {
+    timeoutMs: 3000,
+    notChecked: 'The erasure coding policies were not checked',
+    next: 'See rfs ec -verifyClusterSetup as a superuser.',
+  };
+  return runAdminCheck(admin, clock, check, async () => {
     const { ecPolicies } = await namenodes.call('getErasureCodingPolicies', {});
     const groups = await namenodes.call('getFsECBlockGroupStats', {});
     const found: DoctorFinding[] = [];
@@ -30,14 +32,7 @@ export async function checkErasureCoding(
       found.push(ecPolicyFinding(name, response, mayBeUnused));
     }
     return found;
-  } catch (error) {
-    if (!(error instanceof FailureError)) throw error;
-    const text = `The erasure coding policies were not checked: ${error.message.split('\n')[0]}`;
-    return [inconclusiveFinding(text, 'See rfs ec -verifyClusterSetup as a superuser.')];
-  } finally {
-    timer.cancel();
-    admin.close();
-  }
+  });
 }
 
 /** The finding for the namenode's response about one policy. */

@@ -1,16 +1,9 @@
 import { type Clock, pause } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
 import { RfsMoveStateProto, type RfsFederationStatusResponseProto as Status } from '@rfs/protocol/messages';
-import {
-  adviceFinding,
-  type DoctorFinding,
-  errorFinding,
-  inconclusiveFinding,
-  okFinding,
-} from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
 import type { DfsAdminClient } from '../dfsadmin/index.js';
+import { runAdminCheck } from './probes.js';
 
-const TIMEOUT_MS = 6000;
 /**
  * The delay before the second status query. A frozen path or an outdated mount table is normal for a moment, because
  * the root group polls the other groups once per second.
@@ -19,21 +12,15 @@ const SECOND_SAMPLE_DELAY_MS = 2500;
 const SEE_STATUS = 'See rfs federation status.';
 
 /** Asks the root group about the nameservices and the moves, and closes `admin`. One nameservice gives no finding. */
-export async function checkFederation(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
-  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
-  try {
+export function checkFederation(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
+  const check = { timeoutMs: 6000, notChecked: 'The nameservices were not checked', next: SEE_STATUS };
+  return runAdminCheck(admin, clock, check, async () => {
     const first = await admin.namenodes.call('rfsFederationStatus', {});
     const found = federationFindings(first, first);
     if (found.every(({ level }) => level === 'fine')) return found;
     await pause(clock, SECOND_SAMPLE_DELAY_MS);
     return federationFindings(first, await admin.namenodes.call('rfsFederationStatus', {}));
-  } catch (error) {
-    if (!(error instanceof FailureError)) throw error;
-    return [inconclusiveFinding(`The nameservices were not checked: ${error.message.split('\n')[0]}`, SEE_STATUS)];
-  } finally {
-    timer.cancel();
-    admin.close();
-  }
+  });
 }
 
 /** The findings from two successive status queries of a federation. */

@@ -10,24 +10,23 @@ import {
   type RaftGroupStatus,
 } from '../haadmin/index.js';
 import { storeIntegrityFindings } from './integrity.js';
-
-const TIMEOUT_MS = 6000;
+import { runAdminCheck } from './probes.js';
 
 /**
  * Asks the members of all nameservices for their releases and their last verification, and closes `admin`.
  * @param groupAt connects to the group of the member with this RPC address, or without one to that of the settings
  */
-export async function checkReleasesAndIntegrity(
+export function checkReleasesAndIntegrity(
   admin: DfsAdminClient,
   groupAt: (rpc?: string) => RaftGroupAdminClient,
   clock: Clock,
 ): Promise<readonly DoctorFinding[]> {
-  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   const statusAt = (rpc?: string) => {
     const group = groupAt(rpc);
     return fetchRaftGroupStatus(group).finally(() => group.close());
   };
-  try {
+  const check = { timeoutMs: 6000, notChecked: 'The releases were not checked', next: 'See rfs haadmin -status.' };
+  return runAdminCheck(admin, clock, check, async () => {
     const { nameservices } = await admin.namenodes.call('rfsFederationStatus', {});
     // A cluster that never had a second nameservice lists none.
     const groups = await Promise.all(
@@ -40,15 +39,7 @@ export async function checkReleasesAndIntegrity(
       runningReleasesFinding({ members, datanodes: groups[0]?.datanodes ?? [] }),
       ...storeIntegrityFindings(members, clock.nowMs()),
     ];
-  } catch (error) {
-    if (!(error instanceof FailureError)) throw error;
-    return [
-      inconclusiveFinding(`The releases were not checked: ${error.message.split('\n')[0]}`, 'See rfs haadmin -status.'),
-    ];
-  } finally {
-    timer.cancel();
-    admin.close();
-  }
+  });
 }
 
 /** A nameservice that does not respond has a finding of checkFederation. */

@@ -1,29 +1,18 @@
 import type { Clock } from '@rfs/base/env';
-import { FailureError } from '@rfs/base/failure';
-import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
 import { type DfsAdminClient, queryReplicaTrash, type ReplicaTrashResponse } from '../dfsadmin/index.js';
+import { runAdminCheck } from './probes.js';
 
-const TIMEOUT_MS = 3000;
 const SEE_STATUS = 'See rfs dfsadmin -replicaTrash status';
 
 /** Asks the live datanodes for their replica trash, and closes `admin`. Requires a superuser. */
-export async function checkReplicaTrash(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
-  // Closing ends the calls that still wait.
-  const timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
-  try {
-    return replicaTrashFindings(await queryReplicaTrash(admin, 'status'));
-  } catch (error) {
-    if (!(error instanceof FailureError)) throw error;
-    return [
-      inconclusiveFinding(
-        `The replica trash was not checked: ${error.message.split('\n')[0]}`,
-        `${SEE_STATUS} as a superuser.`,
-      ),
-    ];
-  } finally {
-    timer.cancel();
-    admin.close();
-  }
+export function checkReplicaTrash(admin: DfsAdminClient, clock: Clock): Promise<readonly DoctorFinding[]> {
+  const check = {
+    timeoutMs: 3000,
+    notChecked: 'The replica trash was not checked',
+    next: `${SEE_STATUS} as a superuser.`,
+  };
+  return runAdminCheck(admin, clock, check, async () => replicaTrashFindings(await queryReplicaTrash(admin, 'status')));
 }
 
 /** The findings for the datanodes' responses. Without datanodes there is no finding. */
