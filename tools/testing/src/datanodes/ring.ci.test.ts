@@ -42,11 +42,19 @@ test('with ring placement, the balancer moves replicas only to a datanode that h
     await output.close();
   });
   await withCluster(directory, 3, async (cluster) => {
-    const { conf, datanodes } = cluster.description;
+    const { conf, namenodes, datanodes } = cluster.description;
     const client = dfsClientOf(cluster);
     t.after(() => client.close());
-    const { code, out } = await runRfs(['balancer', '--conf', conf, '--json']);
-    assert.equal(code, 0, out);
+    // Until then the namenode refuses to list misplaced replicas.
+    await until('the restarted datanodes have confirmed their blocks', async () => {
+      const response = await fetch(
+        `http://${namenodes[0]?.http}/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState`,
+      );
+      const { beans } = (await response.json()) as { beans: { NumStaleStorages: number }[] };
+      return beans[0]?.NumStaleStorages === 0;
+    });
+    const { code, out, err } = await runRfs(['balancer', '--conf', conf, '--json']);
+    assert.equal(code, 0, out + err);
     const { blocksMoved } = JSON.parse(out.trim().split('\n').at(-1) as string) as { blocksMoved: number };
     const holders = async () =>
       (await client.blockLocations('/f', 0, CONTENT.length)).blocks.flatMap(({ locs }) => locs);
