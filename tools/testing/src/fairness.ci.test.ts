@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
-import { ProcessCluster, rpcClientOf, runRfs, STABLE_LEADER_ARGS, until } from './cluster/index.js';
+import { fetchJmxBean, ProcessCluster, rpcClientOf, runRfs, STABLE_LEADER_ARGS, until } from './cluster/index.js';
 
 describe('three namenodes that several users share', () => {
   let cluster: ProcessCluster;
@@ -30,10 +30,7 @@ describe('three namenodes that several users share', () => {
   const rfs = (...words: readonly string[]) => runRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
   const first = () => cluster.description.namenodes[0]!;
   const port = (): string => first().rpc.split(':')[1] as string;
-  const bean = async (name: string) => {
-    const answer = await fetch(`http://${first().http}/jmx?qry=Hadoop:service=NameNode,name=${name}`);
-    return ((await answer.json()) as { beans: Record<string, number | string>[] }).beans[0] ?? {};
-  };
+  const bean = (name: string) => fetchJmxBean(first().http, `Hadoop:service=NameNode,name=${name}`);
   const metric = async (name: string, { http } = first()): Promise<number> =>
     Number(new RegExp(`^${name} (.*)`, 'm').exec(await (await fetch(`http://${http}/metrics`)).text())?.[1]);
   /** Throttles etl, and leaves a minute's calls in the queue of a namenode. Resolves to their answers. */

@@ -9,6 +9,7 @@ import type { DfsClient } from '@rfs/client/dfs';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
 import {
   dfsClientOf,
+  fetchJmxBean,
   killHard,
   ProcessCluster,
   resumeProcess,
@@ -219,9 +220,8 @@ test('a byte is flipped in every replica of a datanode: the scanner finds them a
     assert.ok(corrupted.length > 3);
     for (const path of corrupted) flipByte(path);
     await healing.untilWhole(datanodes.map(({ dir }) => dir));
-    const beans = await fetch(`http://${datanodes[0]?.http}/jmx?qry=Hadoop:service=DataNode,name=DataNodeActivity*`);
-    const { BlockVerificationFailures: failures } = ((await beans.json()) as { beans: Record<string, number>[] })
-      .beans[0]!;
+    const activity = await fetchJmxBean(datanodes[0]!.http, 'Hadoop:service=DataNode,name=DataNodeActivity*');
+    const failures = activity.BlockVerificationFailures;
     assert.ok((failures as number) >= corrupted.length, `${failures} of ${corrupted.length} are counted`);
     await healing.fsck();
   } finally {

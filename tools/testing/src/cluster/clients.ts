@@ -53,3 +53,12 @@ export async function fetchRaftMembers({ description }: ProcessCluster): Promise
   const { code, out } = await runRfs(['haadmin', '-status', '--json'], { HADOOP_CONF_DIR: description.conf });
   return code === 0 ? (JSON.parse(out) as { members: RaftMemberStatusJson[] }).members : [];
 }
+
+/**
+ * The attributes of the first bean whose name matches `query`, from the /jmx of the daemon at `http` (host:port). Empty
+ * if no bean matches.
+ */
+export async function fetchJmxBean(http: string, query: string): Promise<Record<string, unknown>> {
+  const response = await fetch(`http://${http}/jmx?qry=${query}`);
+  return ((await response.json()) as { beans: Record<string, unknown>[] }).beans[0] ?? {};
+}

@@ -1,4 +1,4 @@
-export { dfsClientOf, fetchRaftMembers, type RaftMemberStatusJson, rpcClientOf } from './clients.js';
+export { dfsClientOf, fetchJmxBean, fetchRaftMembers, type RaftMemberStatusJson, rpcClientOf } from './clients.js';
 export { DaemonProcess, NamenodeProcess } from './daemon-process.js';
 export {
   type ClusterDescription,

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
-import { dfsClientOf, ProcessCluster, runRfsInProcess, until } from '../cluster/index.js';
+import { dfsClientOf, fetchJmxBean, ProcessCluster, runRfsInProcess, until } from '../cluster/index.js';
 
 const DATA = Buffer.from(seededRandom(7).bytes(300_000));
 const FILES = ['/0', '/1', '/2', '/3', '/4', '/5'];
@@ -167,12 +167,8 @@ describe('daemons are reconfigured while they run', () => {
     const refresh = async (ids: string): Promise<string[]> => {
       configure({ 'dfs.ha.namenodes.ns': ids });
       await admin('-refreshNamenodes', datanode().ipc);
-      const beans = await (
-        await fetch(`http://${datanode().http}/jmx?qry=Hadoop:service=DataNode,name=DataNodeInfo`)
-      ).json();
-      const actors: { NamenodeAddress: string }[] = JSON.parse(
-        (beans as { beans: [{ BPServiceActorInfo: string }] }).beans[0].BPServiceActorInfo,
-      );
+      const info = await fetchJmxBean(datanode().http, 'Hadoop:service=DataNode,name=DataNodeInfo');
+      const actors: { NamenodeAddress: string }[] = JSON.parse(info.BPServiceActorInfo as string);
       return actors.map((actor) => actor.NamenodeAddress);
     };
     const addresses = { 'dfs.namenode.rpc-address.ns.a': cluster.rpc, 'dfs.namenode.rpc-address.ns.b': '127.0.0.1:1' };

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import { dfsClientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { dfsClientOf, fetchJmxBean, ProcessCluster, runRfs, until } from '../cluster/index.js';
 
 const SETTINGS = {
   'rfs.namenode.placement.policy': 'ring',
@@ -47,11 +47,8 @@ test('with ring placement, the balancer moves replicas only to a datanode that h
     t.after(() => client.close());
     // Until then the namenode refuses to list misplaced replicas.
     await until('the restarted datanodes have confirmed their blocks', async () => {
-      const response = await fetch(
-        `http://${namenodes[0]?.http}/jmx?qry=Hadoop:service=NameNode,name=FSNamesystemState`,
-      );
-      const { beans } = (await response.json()) as { beans: { NumStaleStorages: number }[] };
-      return beans[0]?.NumStaleStorages === 0;
+      const state = await fetchJmxBean(namenodes[0]!.http, 'Hadoop:service=NameNode,name=FSNamesystemState');
+      return state.NumStaleStorages === 0;
     });
     const { code, out, err } = await runRfs(['balancer', '--conf', conf, '--json']);
     assert.equal(code, 0, out + err);

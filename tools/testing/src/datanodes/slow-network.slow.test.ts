@@ -4,7 +4,7 @@ import type { Server, Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { DaemonProcess, dfsClientOf, ProcessCluster, runRfs, until } from '../cluster/index.js';
+import { DaemonProcess, dfsClientOf, fetchJmxBean, ProcessCluster, runRfs, until } from '../cluster/index.js';
 import { ADDRESS, RELAY, slowRelay } from './slow-relay.fixture.js';
 
 const MB = 1024 * 1024;
@@ -63,11 +63,8 @@ test('a datanode with a slow network is reported as slow', async () => {
       return /Slow datanodes \(1\)/.test((await report()).out);
     });
     assert.match((await report()).out, new RegExp(`Name: ${slowOne} `));
-    const bean = 'Hadoop:service=NameNode,name=NameNodeStatus';
-    const { beans } = (await (await fetch(`http://${namenodes[0]!.http}/jmx?qry=${bean}`)).json()) as {
-      beans: { SlowPeersReport: string }[];
-    };
-    const [slow] = JSON.parse(beans[0]!.SlowPeersReport) as { SlowNode: string }[];
+    const status = await fetchJmxBean(namenodes[0]!.http, 'Hadoop:service=NameNode,name=NameNodeStatus');
+    const [slow] = JSON.parse(status.SlowPeersReport as string) as { SlowNode: string }[];
     assert.equal(slow?.SlowNode, `${ADDRESS}:${id.infoPort}`);
     const advice = `${RELAY}:${id.xferPort} receives data far more slowly than other datanodes.\n +Check its disks and its network`;
     assert.match((await runRfs(['doctor', '--conf', conf])).out, new RegExp(advice));
