@@ -3,7 +3,7 @@ import { dirname } from 'node:path';
 import { catchFileNotFound } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import type { BackupSummary } from '@rfs/namenode/federation';
-import { checkBackup } from '@rfs/namenode/node';
+import { checkBackup } from '@rfs/namenode/offline';
 
 const OWNER_ONLY = 0o600;
 

@@ -1,6 +1,6 @@
 import { redactUrlPassword } from '@rfs/base/config';
 import type { NamenodeInvocation } from '@rfs/cli/contract';
-import { LOCAL_STORE_KEYWORD, migrateStore } from '@rfs/namenode/node';
+import { LOCAL_STORE_KEYWORD, migrateStore } from '@rfs/namenode/offline';
 
 const PROGRESS_INTERVAL_MS = 2000;
 

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Disk } from '@rfs/base/env';
-import { nameDirectoriesOf } from './storage/directories/name-directories.js';
+import { nameDirectoriesOf } from '../storage/index.js';
 
 /** The name directories in which Apache's namenode has a file system. */
 export function findApacheNameDirectories(config: Config, disk: Disk): string[] {

@@ -5,13 +5,11 @@ import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import { NOT_A_MEMBER_EXCEPTION } from '@rfs/protocol/rpc';
 import type { RaftGroupJoiner } from '../consensus/peers/index.js';
 import type { DatanodeService } from '../datanodes/index.js';
+import type { NamenodeEnv } from '../environment/index.js';
+import { rpcAddress } from '../environment/index.js';
+import { clusterSecretPath, JOURNAL_DIRECTORY_NAME, localCheckpointIndex } from '../storage/index.js';
 import { describeApacheDirectoryConflict } from './apache-directories.js';
 import type { NamenodeCore } from './core.js';
-import type { NamenodeEnv } from './env.js';
-import { clusterSecretPath } from './member/cluster-secret.js';
-import { rpcAddress } from './ports/addresses.js';
-import { JOURNAL_DIRECTORY_NAME } from './storage/directories/files.js';
-import { localCheckpointIndex } from './storage/local-checkpoint.js';
 
 const POLL_MS = 200;
 /** How long startup waits for members that must respond. */

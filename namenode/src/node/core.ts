@@ -11,6 +11,8 @@ import { defaultStoragePolicy } from '../clients/index.js';
 import { type ClusterIdentity, createClusterIdentity } from '../consensus/replicator/index.js';
 import { namespaceStateIdentity } from '../datanodes/index.js';
 import { NamenodeMetrics } from '../endpoints/index.js';
+import type { NamenodeEnv, NodeConfig } from '../environment/index.js';
+import { rpcAddress } from '../environment/index.js';
 import {
   CommandKind,
   LogCommandEncoder,
@@ -21,20 +23,20 @@ import {
   storagePolicyOf,
 } from '../namespace/index.js';
 import type { ReplicatedLog } from '../runtime/index.js';
+import type { NamenodeState, NamenodeStateListener } from '../storage/index.js';
+import {
+  checkNotExportedToApache,
+  type NameDirectories,
+  openIntegrityHistory,
+  openLocalState,
+  openNameDirectories,
+  openRemoteState,
+  SavedBlockMap,
+} from '../storage/index.js';
 import type { StoreLocation } from '../store/index.js';
-import type { NamenodeEnv } from './env.js';
 import { fetchClusterIdentity } from './federation/root-group.js';
 import { openRaftMember, type RaftMember } from './member/group.js';
-import type { NodeConfig } from './node-config.js';
-import { rpcAddress } from './ports/addresses.js';
 import { recordSlowJournalWrites } from './slow-calls.js';
-import { checkNotExportedToApache } from './storage/directories/files.js';
-import { type NameDirectories, openNameDirectories } from './storage/directories/name-directories.js';
-import { openIntegrityHistory } from './storage/integrity-history-file.js';
-import { openLocalState } from './storage/local-state.js';
-import { openRemoteState } from './storage/remote-state.js';
-import { SavedBlockMap } from './storage/saved-block-map.js';
-import type { NamenodeState, NamenodeStateListener } from './storage/state.js';
 
 /** A namenode's state, and its membership in the Raft group whose log changes that state. */
 export interface NamenodeCore extends RaftMember {

@@ -2,9 +2,9 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { PeriodicTask } from '@rfs/base/env';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { deleteConversionLeftovers, NamenodeConnector } from '@rfs/client/data-movement';
+import type { NamenodeEnv } from '../environment/index.js';
 import { hasEcConversions } from '../namespace/index.js';
 import type { NamenodeCore } from './core.js';
-import type { NamenodeEnv } from './env.js';
 
 const CHECK_MS = 1000;
 

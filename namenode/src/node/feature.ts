@@ -9,11 +9,11 @@ import type { BlockManager } from '../blocks/index.js';
 import type { AccessPolicyGateDeps } from '../clients/index.js';
 import type { RaftGroup } from '../consensus/replicator/index.js';
 import type { AccessPolicyStatus, AdminApi, ApiExtension, BackupStatus } from '../endpoints/index.js';
+import type { NamenodeEnv } from '../environment/index.js';
 import type { BackupService, FederationControllerFactory } from '../federation/index.js';
 import type { AccessDecision, StateMachine } from '../namespace/index.js';
 import type { CooperativeScheduler, Proposer, ScanScheduler } from '../runtime/index.js';
 import type { StoreLocation } from '../store/index.js';
-import type { NamenodeEnv } from './env.js';
 
 /** The component of a feature that runs in each namenode. */
 export interface NamenodeFeature {

@@ -17,21 +17,18 @@ import {
 } from '@rfs/protocol/users';
 import { addRaftGroupProtocol } from '../consensus/peers/index.js';
 import { addHaProtocol, NamenodeMetrics, openNamenodeHttpPort } from '../endpoints/index.js';
+import type { NamenodeEnv, NodeConfig } from '../environment/index.js';
+import { httpAddress, rpcAddress } from '../environment/index.js';
 import { NEWEST_LOG_VERSION } from '../namespace/index.js';
-import type { NamenodeEnv } from './env.js';
+import { callbackToPromise, openIntegrityHistory, openNameDirectories } from '../storage/index.js';
 import { logInMember } from './login.js';
 import { mustRejoinRaftGroup } from './member/conflicting-groups.js';
 import { openRaftMember, startRaftGroupJoiner } from './member/group.js';
 import { withJournalRepair } from './member/journal-repair.js';
 import type { RunningNamenode } from './node.js';
-import type { NodeConfig } from './node-config.js';
-import { httpAddress, rpcAddress } from './ports/addresses.js';
 import { httpHosts, httpPorts } from './ports/http.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { openRpcPort } from './ports/rpc-port.js';
-import { openNameDirectories } from './storage/directories/name-directories.js';
-import { openIntegrityHistory } from './storage/integrity-history-file.js';
-import { callbackToPromise } from './storage/journal-trimmer.js';
 
 /**
  * Builds a journal node: a member that votes and keeps the journal but has no namespace. If it is elected, it leads

@@ -3,10 +3,12 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { ProgramLauncher } from '@rfs/base/threads';
 import { addFederationProtocol, addForwardProtocol } from '../endpoints/index.js';
+import type { NamenodeEnv, NodeConfig } from '../environment/index.js';
+import { discardRestoredState } from '../offline/index.js';
+import type { NamenodeStateListener } from '../storage/index.js';
 import { checkNoApacheFileSystem, mayBootstrap } from './bootstrap.js';
 import { openNamenodeCore } from './core.js';
 import { startEcConversionCleaner } from './ec-conversion-cleaner.js';
-import type { NamenodeEnv } from './env.js';
 import type { FeatureProvidedDeps, NamenodeFeature } from './feature.js';
 import { runSpareNamenode, waitForSpareAssignment } from './federation/spare.js';
 import { logInMember } from './login.js';
@@ -14,13 +16,10 @@ import { mustRejoinRaftGroup } from './member/conflicting-groups.js';
 import { startRaftGroupJoiner, transferLeadership } from './member/group.js';
 import { withJournalRepair } from './member/journal-repair.js';
 import { checkFeatureSettings } from './missing-features.js';
-import type { NodeConfig } from './node-config.js';
-import { discardRestoredState } from './offline/stopped-node.js';
 import { openHttpServer } from './ports/http-server.js';
 import { openPeerServer } from './ports/peer-server.js';
 import { type ListenAddress, openRpcServer } from './ports/rpc-server.js';
 import { openServices } from './services/open-services.js';
-import type { NamenodeStateListener } from './storage/state.js';
 
 export interface RunningNamenode {
   readonly rpc: ListenAddress;

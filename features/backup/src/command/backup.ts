@@ -6,7 +6,7 @@ import { openMetadataExportClient, takeGenericOptions } from '@rfs/cli/hadoop';
 import { parseOptions, UsageError, unwrapParagraphs } from '@rfs/cli/options';
 import { restrictStdoutFileToOwner, StandardInput, trustedLines } from '@rfs/cli/terminal';
 import { fetchBackup, repeatFailedDownload } from '@rfs/client/http';
-import { checkBackup, readBackup } from '@rfs/namenode/node';
+import { checkBackup, readBackup } from '@rfs/namenode/offline';
 import yargs from 'yargs';
 import { saveBackup } from '../save.js';
 import { describeBackup, reportBackupError } from './text.js';

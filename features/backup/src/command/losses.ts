@@ -11,7 +11,8 @@ import {
   parseRemoteException,
 } from '@rfs/client/http';
 import type { NamenodeCalls } from '@rfs/client/namenodes';
-import { type RestoreLossReportLine, UnpackedBackup } from '@rfs/namenode/node';
+import type { RestoreLossReportLine } from '@rfs/namenode/node';
+import { UnpackedBackup } from '@rfs/namenode/offline';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { DatanodeReportTypeProto } from '@rfs/protocol/messages';
 

@@ -5,7 +5,7 @@ import type { Command, CommandContext } from '@rfs/cli/contract';
 import { createSystemRuntime, loadDaemonConfig, namenodeSettings } from '@rfs/cli/daemon';
 import { UsageError } from '@rfs/cli/options';
 import { trustedLines } from '@rfs/cli/terminal';
-import { listDiscardableEntries, traceUnappliedEntries } from '@rfs/namenode/node';
+import { listDiscardableEntries, traceUnappliedEntries } from '@rfs/namenode/offline';
 import { findLossesFromOverwrite } from '../restore/losses.js';
 import { type RestoreResult, restoreAsSoleMember, restoreBackup } from '../restore/restore.js';
 import { adoptNewerReplicas } from './adopt.js';

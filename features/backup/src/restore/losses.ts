@@ -4,21 +4,19 @@ import { lockDirectory } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { createLossReport, type LossReport } from '@rfs/base/loss-report';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
 import { compareNamespaces, openReadOnlyNamespace, type ReadOnlyNamespace } from '@rfs/namenode/namespace';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
 import {
   FILES_REPLACED_BY_RESTORE,
-  lockNameDirectories,
-  nameDirectoriesOf,
   openFullyReplayedNamespace,
   openLocalStoreCopy,
-  openNameDirectories,
   openRemoteStoreEngine,
   readBackup,
   readStoreClusterId,
   remoteStoreCopySource,
   UnpackedBackup,
-} from '@rfs/namenode/node';
+} from '@rfs/namenode/offline';
+import { lockNameDirectories, nameDirectoriesOf, openNameDirectories } from '@rfs/namenode/storage';
 import { findNameserviceInBackup } from './preconditions.js';
 
 const BLOCKS = 'Files with lost blocks can be listed after the datanodes have reported: see "rfs restore --report".';

@@ -9,17 +9,11 @@ import { ROOT_GROUP } from '@rfs/base/ids';
 import { inspectJournal, JournalCorruption } from '@rfs/namenode/consensus/journal';
 import { describeAllMembers } from '@rfs/namenode/consensus/peers';
 import { readJournalRoster } from '@rfs/namenode/consensus/replicator';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
+import { nodeConfigOf } from '@rfs/namenode/environment';
 import type { BackupHeader } from '@rfs/namenode/generated/backup';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
-import {
-  clusterSecretPath,
-  FILES_REPLACED_BY_RESTORE,
-  JOURNAL_DIRECTORY_NAME,
-  nodeConfigOf,
-  openClusterSecret,
-  RESTORING_MARKER,
-  readStoreClusterId,
-} from '@rfs/namenode/node';
+import { FILES_REPLACED_BY_RESTORE, readStoreClusterId } from '@rfs/namenode/offline';
+import { clusterSecretPath, JOURNAL_DIRECTORY_NAME, openClusterSecret, RESTORING_MARKER } from '@rfs/namenode/storage';
 import type { RemoteStoreEngine } from '@rfs/namenode/store';
 import { RpcClientIdentity } from '@rfs/protocol/rpc';
 

@@ -1,30 +1,32 @@
 import type { Config } from '@rfs/base/config';
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { ROOT_GROUP } from '@rfs/base/ids';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
 import type { BackupSummary } from '@rfs/namenode/federation';
 import type { BackedUpState } from '@rfs/namenode/generated/backup';
 import { raftGroupIdOf } from '@rfs/namenode/namespace';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
 import {
   becomeSoleMember,
   clearNameDirectories,
   copyRowsFromBackup,
   localStoreCopyTarget,
-  lockNameDirectories,
   type NewRaftLogOptions,
-  openNameDirectories,
   openRemoteStoreEngine,
-  openStateDirectory,
-  RESTORING_MARKER,
   readBackup,
   remoteStoreCopyTarget,
-  removeDurably,
   type SoleMember,
   storeWithoutJournal,
   withStoppedNamenode,
+} from '@rfs/namenode/offline';
+import {
+  lockNameDirectories,
+  openNameDirectories,
+  openStateDirectory,
+  RESTORING_MARKER,
+  removeDurably,
   writeRemoteStoreMarker,
   writeSecureClusterMarker,
-} from '@rfs/namenode/node';
+} from '@rfs/namenode/storage';
 import { parseCheckpointHead, readCheckpointHead } from '@rfs/namenode/store';
 import {
   checkRestoreDirectory,

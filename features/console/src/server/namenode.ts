@@ -10,7 +10,7 @@ import {
   readSpaceUsage,
 } from '@rfs/namenode/admin';
 import type { NamenodeFeature } from '@rfs/namenode/node';
-import { NODE_METADATA_FILES } from '@rfs/namenode/node';
+import { NODE_METADATA_FILES } from '@rfs/namenode/storage';
 import { spawnBalancer } from './balancer-process.js';
 import { createConsoleEndpoints } from './console.js';
 import type { MonitoringArchiveFile } from './monitoring/archive.js';

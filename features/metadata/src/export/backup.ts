@@ -1,6 +1,6 @@
 import { orThrow } from '@rfs/base/failure';
 import { HOT_STORAGE_POLICY } from '@rfs/namenode/namespace';
-import { UnpackedBackup } from '@rfs/namenode/node';
+import { UnpackedBackup } from '@rfs/namenode/offline';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { TABLES_NEEDING_LOCATIONS } from './exports.js';
 import type { ExportRequest } from './job.js';

@@ -18,17 +18,15 @@ import { listenOn } from '@rfs/base/network';
 import type { Feature } from '@rfs/cli/contract';
 import { explainStartFailure, namenodeSettings } from '@rfs/cli/daemon';
 import {
-  clusterSecretPath,
   httpAddress,
   memberPortAddress,
   type NamenodeEnv,
-  nameDirectoriesOf,
   nodeConfigOf,
-  openClusterSecret,
   rpcAddress,
   serviceRpcAddress,
-  startNamenode,
-} from '@rfs/namenode/node';
+} from '@rfs/namenode/environment';
+import { startNamenode } from '@rfs/namenode/node';
+import { clusterSecretPath, nameDirectoriesOf, openClusterSecret } from '@rfs/namenode/storage';
 
 /** Whether Apache's namenode may still hold the ports that rfs takes over from it. */
 type ApacheState = 'running' | 'stopped';

@@ -2,15 +2,15 @@ import type { Config } from '@rfs/base/config';
 import { removeMatchingFiles } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
+import { FILES_REPLACED_BY_RESTORE } from '@rfs/namenode/offline';
 import {
   CUTOVER_MARKER,
   checkNotExportedToApache,
-  FILES_REPLACED_BY_RESTORE,
   NODE_METADATA_FILES,
   nameDirectoriesOf,
   removeDurably,
-} from '@rfs/namenode/node';
+} from '@rfs/namenode/storage';
 import { isJournalFenced, openApacheStorage, unfenceApache } from '../apache/storage/index.js';
 import {
   type CutoverEnv,

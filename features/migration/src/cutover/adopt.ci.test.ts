@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { migrateStore } from '@rfs/namenode/node';
+import { migrateStore } from '@rfs/namenode/offline';
 import { ImageReader } from '../apache/image/index.js';
 import { readVersionFile } from '../apache/storage/index.js';
 import { exportToApache, type RollbackExportReport } from './rollback.js';

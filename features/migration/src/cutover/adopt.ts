@@ -6,28 +6,29 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { ownNameservice } from '@rfs/client/namenodes';
 import { currentStateDirectory } from '@rfs/namenode/consensus/state-transfer';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
+import { nodeConfigOf, rpcAddress } from '@rfs/namenode/environment';
 import { readLastAppliedPosition, startMigrationTrial } from '@rfs/namenode/namespace';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
 import {
   becomeSoleMember,
-  CUTOVER_MARKER,
-  checkNotExportedToApache,
   copyAndVerifyStore,
   FILES_REPLACED_BY_RESTORE,
-  JOURNAL_DIRECTORY_NAME,
   localStoreCopySource,
-  lockNameDirectories,
-  nameDirectoriesOf,
-  nodeConfigOf,
   openRemoteStoreEngine,
   readStoreClusterId,
   remoteStoreCopyTarget,
-  removeDurably,
-  rpcAddress,
   type StoreCopyTarget,
   type StoreLogPosition,
+} from '@rfs/namenode/offline';
+import {
+  CUTOVER_MARKER,
+  checkNotExportedToApache,
+  JOURNAL_DIRECTORY_NAME,
+  lockNameDirectories,
+  nameDirectoriesOf,
+  removeDurably,
   writeRemoteStoreMarker,
-} from '@rfs/namenode/node';
+} from '@rfs/namenode/storage';
 import { logInDaemon } from '@rfs/protocol/rpc';
 import {
   type ApacheEnv,

@@ -2,9 +2,9 @@ import type { Config } from '@rfs/base/config';
 import { diskSpace } from '@rfs/base/disk';
 import { StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
 import { openReadOnlyNamespace, type ReadOnlyNamespace } from '@rfs/namenode/namespace';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
-import { checkRemoteStoreOverwrite, openRemoteStoreEngine } from '@rfs/namenode/node';
+import { checkRemoteStoreOverwrite, openRemoteStoreEngine } from '@rfs/namenode/offline';
 import { ImageReader } from '../apache/image/index.js';
 import {
   type ApacheStorage,

@@ -2,7 +2,7 @@ import { formatAddress } from '@rfs/base/address';
 import { namenodeOptions as options } from '@rfs/base/config';
 import { configuredHttpAddresses, describeFetchError, HttpClient } from '@rfs/client/http';
 import { ownNameservice } from '@rfs/client/namenodes';
-import { rpcAddress } from '@rfs/namenode/node';
+import { rpcAddress } from '@rfs/namenode/environment';
 import { formatLayoutVersion, LayoutFeature, layoutSupports } from '@rfs/protocol/layout-versions';
 import { blockTokenFormatOf, findBlockTokenIncompatibility } from '@rfs/protocol/tokens';
 import type { ApacheEnv, ApacheStorage } from '../apache/storage/index.js';

@@ -4,9 +4,9 @@ import { directoryLockHolder, lockDirectory, makeDurableDirectory, removeMatchin
 import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
 import { openReadOnlyNamespace, readLastAppliedPosition } from '@rfs/namenode/namespace';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
-import { callbackToPromise } from '@rfs/namenode/node';
+import { callbackToPromise } from '@rfs/namenode/storage';
 import { createLmdbStore, openLmdbStore, removeLmdbStore } from '@rfs/namenode/store';
 import { authToLocalFrom } from '@rfs/protocol/kerberos';
 import { ImageReader } from '../apache/image/index.js';

@@ -5,15 +5,11 @@ import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { createLossReport, type LossReport } from '@rfs/base/loss-report';
 import { TokenSigner } from '@rfs/namenode/clients';
+import type { OfflineCommandEnv } from '@rfs/namenode/environment';
+import { rpcAddress } from '@rfs/namenode/environment';
 import { readMigrationTrial } from '@rfs/namenode/namespace';
-import type { OfflineCommandEnv } from '@rfs/namenode/node';
-import {
-  NODE_METADATA_FILES,
-  openClusterSecret,
-  openExistingNameDirectories,
-  openFullyReplayedNamespace,
-  rpcAddress,
-} from '@rfs/namenode/node';
+import { openFullyReplayedNamespace } from '@rfs/namenode/offline';
+import { NODE_METADATA_FILES, openClusterSecret, openExistingNameDirectories } from '@rfs/namenode/storage';
 import { NEWEST_LAYOUT_VERSION } from '@rfs/protocol/layout-versions';
 import { logInDaemon } from '@rfs/protocol/rpc';
 import { checkRfsStopped } from '../apache/storage/index.js';

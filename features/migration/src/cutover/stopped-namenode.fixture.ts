@@ -9,7 +9,7 @@ import type { Disk } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
 import { silentLogger } from '@rfs/base/log';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import type { NamenodeEnv } from '@rfs/namenode/node';
+import type { NamenodeEnv } from '@rfs/namenode/environment';
 import { startNamenode } from '@rfs/namenode/node';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';

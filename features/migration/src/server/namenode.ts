@@ -1,7 +1,7 @@
 import { isSecure } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import type { FeatureStartContext, NamenodeFeature } from '@rfs/namenode/node';
-import { callbackToPromise } from '@rfs/namenode/node';
+import { callbackToPromise } from '@rfs/namenode/storage';
 import { failure } from '@rfs/protocol/exceptions';
 import { trackCompressedReplicas } from './compressed-replicas.js';
 import { keepApacheFenced } from './fence.js';

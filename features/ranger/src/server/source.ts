@@ -3,7 +3,7 @@ import { resolve } from 'node:path';
 import { type Config, ConfigError, httpsOptions, loadConfig, readConfigFile } from '@rfs/base/config';
 import { readHadoopCredential } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
-import type { NamenodeEnv } from '@rfs/namenode/node';
+import type { NamenodeEnv } from '@rfs/namenode/environment';
 import { unsupportedSettings } from '../plugin-keys.js';
 import { rangerOptions as options } from '../settings.js';
 import { FilePolicySource, type PolicySource, RangerAdminPolicySource } from '../sources/index.js';

@@ -12,7 +12,7 @@ import type { LostFoundPlan } from '@rfs/client/repair';
 import { rescueToLostFound } from '@rfs/client/repair';
 import { REPLICATION_EC_POLICY } from '@rfs/protocol/erasure-coding';
 import { logInDaemon } from '@rfs/protocol/rpc';
-import { rpcAddress } from '../ports/addresses.js';
+import { rpcAddress } from '../../environment/index.js';
 import type { DataProcessJob, DataProcessMethods, DataProcessStartOptions } from './messages.js';
 
 const logAt = (level: 'info' | 'warn' | 'error') => (message: string, facts?: LogFields) =>

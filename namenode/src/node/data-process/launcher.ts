@@ -7,7 +7,7 @@ import type { ChildThreadOrProcess } from '@rfs/base/threads';
 import { ChannelClosed, startProcess } from '@rfs/base/threads';
 import type { LostFoundPlan } from '@rfs/client/repair';
 import { refusalError } from '@rfs/protocol/exceptions';
-import type { NamenodeEnv } from '../env.js';
+import type { NamenodeEnv } from '../../environment/index.js';
 import type { DataProcessJob, DataProcessMethods, DataProcessStartOptions } from './messages.js';
 
 /** The entry point of the data process. The build places it next to this module, whether bundled or not. */

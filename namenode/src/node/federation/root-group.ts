@@ -1,41 +1,14 @@
-import { formatAddress } from '@rfs/base/address';
-import { type Config, namenodeOptions as options } from '@rfs/base/config';
+import { namenodeOptions as options } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import { type ClusterSecret, NOT_A_MEMBER_EXCEPTION, RpcClientIdentity } from '@rfs/protocol/rpc';
+import type { AdditionalNameserviceConfig, NamenodeEnv } from '../../environment/index.js';
 import { FederationRpcLinks, memberFromRpcAddress } from '../../federation/index.js';
 import type { IntroductionProto } from '../../generated/federation.js';
-import type { NamenodeEnv } from '../env.js';
-import { rpcAddress } from '../ports/addresses.js';
 
 /** How long startup waits for the root group, which may be starting too. */
 const WAIT_MS = 60_000;
 const RETRY_MS = 100;
-const NAME = /^[A-Za-z0-9][\w-]{0,62}$/;
-
-/** What the configuration says about a group that is not the root group of its federation. */
-export interface AdditionalNameserviceConfig {
-  readonly name: string;
-  /** The RPC addresses of the root group. */
-  readonly root: readonly string[];
-}
-
-/** Undefined for a node of the root group, or of no federation. Throws StartRefused. */
-export function additionalNameserviceConfigOf(
-  config: Config,
-  members: readonly string[],
-): AdditionalNameserviceConfig | undefined {
-  const root = config.get(options.federationRoot)?.map(formatAddress) ?? [];
-  // All nodes may share one configuration, so the root group may be this node's own group.
-  const own = [formatAddress(rpcAddress(config)), ...members];
-  if (root.length === 0 || root.some((address) => own.includes(address))) return undefined;
-  const name = config.get(options.nameserviceId) ?? '';
-  if (NAME.test(name)) return { name, root };
-  throw new StartRefused(
-    `with ${options.federationRoot.key}, this node's nameservice needs a name of letters, digits, - and _. ` +
-      `Set ${options.nameserviceId.key}, for example to ns2`,
-  );
-}
 
 /** Requests the identity of the file system from the root group. Throws StartRefused. */
 export async function fetchClusterIdentity(

@@ -6,13 +6,12 @@ import { pause } from '@rfs/base/env';
 import { type Failure, isFailure, StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { RpcClientIdentity } from '@rfs/protocol/rpc';
+import type { NamenodeEnv } from '../../environment/index.js';
 import { FederationRpcLinks, memberFromRpcAddress, NameserviceLeaderCache } from '../../federation/index.js';
 import type { AnnounceSpareResponseProto, AssignmentProto } from '../../generated/load.js';
 import { runTask } from '../../runtime/index.js';
+import { lockNameDirectories, NODE_METADATA_FILES, removeDurably } from '../../storage/index.js';
 import type { NamenodeCore } from '../core.js';
-import type { NamenodeEnv } from '../env.js';
-import { NODE_METADATA_FILES, removeDurably } from '../storage/directories/files.js';
-import { lockNameDirectories } from '../storage/directories/name-directories.js';
 
 /**
  * The file with the spare's assignment as JSON. It is written before the spare joins, so that its Raft id is never used

@@ -16,10 +16,9 @@ import {
   REJOIN_ADVICE,
 } from '../../consensus/peers/index.js';
 import { peerAddress } from '../../consensus/replicator/index.js';
-import type { NamenodeEnv } from '../env.js';
-import type { NodeConfig } from '../node-config.js';
-import { NODE_METADATA_FILES } from '../storage/directories/files.js';
-import type { NameDirectories } from '../storage/directories/name-directories.js';
+import type { NamenodeEnv, NodeConfig } from '../../environment/index.js';
+import type { NameDirectories } from '../../storage/index.js';
+import { NODE_METADATA_FILES } from '../../storage/index.js';
 
 interface Member extends GroupProtocolDeps {
   readonly nodeConfig: NodeConfig;

@@ -26,11 +26,11 @@ import {
   type RaftReplicator,
   type ReplicationObserver,
 } from '../../consensus/replicator/index.js';
+import type { NamenodeEnv } from '../../environment/index.js';
+import { advertisedAddressesOf, type BoundPorts, electionTimingOf, type NodeConfig } from '../../environment/index.js';
 import type { AssignmentProto } from '../../generated/load.js';
-import type { NamenodeEnv } from '../env.js';
-import { advertisedAddressesOf, type BoundPorts, electionTimingOf, type NodeConfig } from '../node-config.js';
-import type { NameDirectories } from '../storage/directories/name-directories.js';
-import { checkClusterSecret, checkNoSecurityDowngrade, openClusterSecret } from './cluster-secret.js';
+import type { NameDirectories } from '../../storage/index.js';
+import { checkClusterSecret, checkNoSecurityDowngrade, openClusterSecret } from '../../storage/index.js';
 import { openConflictingGroupMonitor } from './conflicting-groups.js';
 import { type AssembledMember, assembleMember, type MemberDeps, type MemberState } from './member.js';
 

@@ -7,15 +7,19 @@ import { RpcClientIdentity } from '@rfs/protocol/rpc';
 import { EMPTY_INTEGRITY_HISTORY, isStateSafeToCopy } from '../../consensus/integrity/index.js';
 import { continueJournalAfter, findJournalRemains, JournalCorruption } from '../../consensus/journal/index.js';
 import { describeAllMembers, fitsJournalRemains, requestJournalContinuation } from '../../consensus/peers/index.js';
+import type { NamenodeEnv } from '../../environment/index.js';
+import { type NodeConfig, nodeConfigOf } from '../../environment/index.js';
 import type { DescribeGroupResponseProto, JournalContinuationProto } from '../../generated/raft.js';
-import type { NamenodeEnv } from '../env.js';
-import { type NodeConfig, nodeConfigOf } from '../node-config.js';
-import { JOURNAL_DIRECTORY_NAME } from '../storage/directories/files.js';
-import { lockNameDirectories, nameDirectoriesOf } from '../storage/directories/name-directories.js';
-import { IntegrityHistoryFile, writeIntegrityHistory } from '../storage/integrity-history-file.js';
-import { callbackToPromise } from '../storage/journal-trimmer.js';
-import { quarantineDamagedFiles } from '../storage/store-check.js';
-import { openClusterSecret } from './cluster-secret.js';
+import {
+  callbackToPromise,
+  IntegrityHistoryFile,
+  JOURNAL_DIRECTORY_NAME,
+  lockNameDirectories,
+  nameDirectoriesOf,
+  openClusterSecret,
+  quarantineDamagedFiles,
+  writeIntegrityHistory,
+} from '../../storage/index.js';
 
 const RETRY_MS = 500;
 const ATTEMPTS_PER_LINE = 60;

@@ -1,7 +1,6 @@
 // The assembly of a member of a Raft group. The daemons and the simulator supply only its clock, storage and network.
 
 import type { Clock, Disk, Random } from '@rfs/base/env';
-import type { LogIndex } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { BlockManager } from '../../blocks/index.js';
 import {
@@ -19,7 +18,6 @@ import {
   type CommittedEntryFetcher,
   type Defer,
   JournalNodeApplier,
-  type LogApplier,
   type MemberLogVersions,
   RaftGroupView,
   RaftReplicator,
@@ -28,23 +26,11 @@ import {
 import {
   RaftSnapshotFetcher,
   RaftSnapshotSource,
-  type RaftSnapshotStore,
   type RaftSnapshotTransport,
 } from '../../consensus/state-transfer/index.js';
 import type { IntegrityReportProto, MemberIntegrityProto } from '../../generated/raft.js';
+import type { AttachedMember, StateReplication } from '../../storage/index.js';
 import { ScanProgress } from './scan-progress.js';
-
-/** How the log reaches a member's state. */
-export interface StateReplication {
-  readonly applier: LogApplier;
-  /** The store; absent on a journal node, and with a remote store. */
-  readonly engine?: RaftSnapshotStore;
-  /**
-   * Used without an engine: called when the journal restarts after `index`. Must call `done` when the applier has
-   * reached that index.
-   */
-  readonly onReset?: (index: LogIndex, done: () => void) => void;
-}
 
 /** What a namenode has, and a journal node lacks. */
 export interface MemberState extends Pick<IntegrityMonitoredState, 'store' | 'persist' | 'scrubCheckpoint'> {
@@ -80,11 +66,8 @@ export interface MemberDeps {
 }
 
 /** The components of a member that need no ports. */
-export interface AssembledMember {
-  readonly replicator: RaftReplicator;
-  readonly group: RaftGroupView;
+export interface AssembledMember extends AttachedMember {
   readonly membershipManager: MembershipManager;
-  readonly integrity: IntegrityMonitor;
   /** Raft snapshots for other members; undefined without a store on this machine. */
   readonly source: RaftSnapshotSource | undefined;
   /** Empty while the id is not known yet. */

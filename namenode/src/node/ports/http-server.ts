@@ -20,10 +20,10 @@ import {
   NameserviceHttpClient,
   openNamenodeHttpPort,
 } from '../../endpoints/index.js';
+import { httpAddress } from '../../environment/index.js';
 import { flushStoreForReaders } from '../core.js';
 import type { FeatureStartContext, FeatureStatus, NamenodeFeature, StartedFeature } from '../feature.js';
 import { missingFeatureRouteRefusal } from '../missing-features.js';
-import { httpAddress } from './addresses.js';
 import { adminApiOf } from './api.js';
 import { openFsck } from './fsck.js';
 import { createPeerHttpSender, httpHosts, httpPorts } from './http.js';

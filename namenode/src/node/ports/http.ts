@@ -4,8 +4,8 @@ import { FailureError, isFailure } from '@rfs/base/failure';
 import { describeFetchError, HttpClient } from '@rfs/client/http';
 import { type HttpAuthenticator, type HttpPorts, httpPortsOf } from '@rfs/protocol/http';
 import type { SendPeerHttpRequest } from '../../endpoints/index.js';
-import type { NamenodeEnv } from '../env.js';
-import { httpAddress, rpcAddress } from './addresses.js';
+import type { NamenodeEnv } from '../../environment/index.js';
+import { httpAddress, rpcAddress } from '../../environment/index.js';
 
 /** The HTTP ports of a namenode or journal node. */
 export function httpPorts(config: Config, env: NamenodeEnv): HttpPorts {

@@ -2,10 +2,10 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ProtocolTable, type RpcServerOptions, rpcLimitsFrom } from '@rfs/protocol/rpc';
 import { addMemberProtocols, addRaftSnapshotProtocol } from '../../consensus/peers/index.js';
-import type { NamenodeEnv } from '../env.js';
+import type { NamenodeEnv } from '../../environment/index.js';
+import { memberPortAddress } from '../../environment/index.js';
+import { callbackToPromise } from '../../storage/index.js';
 import type { RaftMember } from '../member/group.js';
-import { callbackToPromise } from '../storage/journal-trimmer.js';
-import { memberPortAddress } from './addresses.js';
 import { openRpcPort } from './rpc-port.js';
 
 /**

@@ -9,8 +9,8 @@ import {
   rpcLimitsFrom,
   rpcSecurityOptions,
 } from '@rfs/protocol/rpc';
+import { rpcAddress, serviceRpcAddress } from '../../environment/index.js';
 import { serviceConfig } from '../config.js';
-import { rpcAddress, serviceRpcAddress } from './addresses.js';
 
 /** The addresses, the authentication and the limits of the ports for clients. Throws StartRefused and ConfigError. */
 export function clientPortOptions(

@@ -14,13 +14,13 @@ import {
   registerFederationMetrics,
   registerRemoteStoreMetrics,
 } from '../../endpoints/index.js';
+import type { NamenodeEnv } from '../../environment/index.js';
+import { rpcAddress } from '../../environment/index.js';
+import { callbackToPromise } from '../../storage/index.js';
 import type { NamenodeCore } from '../core.js';
-import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../services/open-services.js';
 import { createReconfiguration } from '../services/reconfiguration.js';
-import { callbackToPromise } from '../storage/journal-trimmer.js';
 import { startRpcWorkers } from '../workers/rpc-workers.js';
-import { rpcAddress } from './addresses.js';
 import { clientPortOptions, openRpcPort } from './rpc-port.js';
 
 /** Where an open port can be reached. */

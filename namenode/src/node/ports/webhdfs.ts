@@ -3,7 +3,7 @@ import type { HttpAuthenticator, HttpPlugin } from '@rfs/protocol/http';
 import type { ClientService } from '@rfs/protocol/service';
 import { namenodeWebHdfsPlugin } from '@rfs/webhdfs/namenode';
 import type { BlockManager, Datanode } from '../../blocks/index.js';
-import type { NamenodeEnv } from '../env.js';
+import type { NamenodeEnv } from '../../environment/index.js';
 
 interface WebHdfsDeps {
   readonly service: ClientService;

@@ -3,9 +3,9 @@ import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { RollingFileAppender, type RollingFileAppenderOptions } from '@rfs/base/log';
 import { AuditLog, auditGapLine } from '../../clients/index.js';
+import type { NamenodeEnv } from '../../environment/index.js';
 import { auditSettings } from '../config.js';
 import type { NamenodeCore } from '../core.js';
-import type { NamenodeEnv } from '../env.js';
 
 /** Opens the audit log, if the configuration names a file for it. A file that cannot be opened prevents the start. */
 export async function openAuditLog(

@@ -3,7 +3,7 @@ import { systemNetwork } from '@rfs/base/network';
 import { type DatanodeRpcIdentity, fetchVisibleLength } from '@rfs/client/reading';
 import { Credentials } from '@rfs/protocol/rpc';
 import type { AskBlockLength } from '../../clients/index.js';
-import type { NamenodeEnv } from '../env.js';
+import type { NamenodeEnv } from '../../environment/index.js';
 
 /** After this time the next datanode of the pipeline is asked. */
 const TIMEOUT_MS = 1500;

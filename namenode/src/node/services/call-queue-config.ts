@@ -5,8 +5,8 @@ import {
   type Option,
   namenodeOptions as options,
 } from '@rfs/base/config';
+import { rpcAddress } from '../../environment/index.js';
 import type { CallQueueSettings } from '../../routing/index.js';
-import { rpcAddress } from '../ports/addresses.js';
 
 /** The capacity of Hadoop's call queue with its ten handlers. */
 const BACKOFF_AT_CALLS = 1000;

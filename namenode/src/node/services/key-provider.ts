@@ -4,7 +4,7 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import { KmsClient } from '@rfs/client/kms';
 import { failure } from '@rfs/protocol/exceptions';
 import type { KeyProvider } from '../../clients/index.js';
-import type { NamenodeEnv } from '../env.js';
+import type { NamenodeEnv } from '../../environment/index.js';
 
 /** The configured KMS; undefined when there is none. It is not called before a zone needs it. */
 export function openKeyProvider(config: Config, env: NamenodeEnv, lifecycle: Lifecycle): KeyProvider | undefined {

@@ -23,19 +23,22 @@ import { MetaSaveDirectory } from '../../admin/index.js';
 import { AccessPolicyGate, type AuditLog, CallerResolver } from '../../clients/index.js';
 import { ClusterTopology, HostManager, readHostFiles } from '../../datanodes/index.js';
 import { createLocalSettingsRefresh } from '../../endpoints/index.js';
+import type { NamenodeEnv } from '../../environment/index.js';
+import { rpcAddress } from '../../environment/index.js';
 import type { NamenodeProcessControl } from '../../federation/index.js';
 import { FederationRpcLinks, type RefreshAuthSettings } from '../../federation/index.js';
 import { RpcForwarder } from '../../routing/index.js';
+import {
+  type DurableStorePosition,
+  JournalTrimmer,
+  readSecurityMode,
+  WorkerBackupReader,
+} from '../../storage/index.js';
 import { blockTokenSettings, namespaceLimitsFromConfig, serviceConfig } from '../config.js';
 import type { NamenodeCore } from '../core.js';
 import { flushStoreForReaders } from '../core.js';
-import type { NamenodeEnv } from '../env.js';
 import type { FeatureProvidedDeps } from '../feature.js';
-import { readSecurityMode } from '../member/cluster-secret.js';
-import { rpcAddress } from '../ports/addresses.js';
 import { slowCallSink } from '../slow-calls.js';
-import { type DurableStorePosition, JournalTrimmer } from '../storage/journal-trimmer.js';
-import { WorkerBackupReader } from '../storage/worker-backup-reader.js';
 import { openAuditLog } from './audit.js';
 import { createBlockLengthAsker } from './block-lengths.js';
 import { callQueueSettings } from './call-queue-config.js';

@@ -1,7 +1,7 @@
 import { type Config, KEY_PORT_PLACEHOLDER, namenodeOptions as options } from '@rfs/base/config';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
+import type { NamenodeEnv } from '../../environment/index.js';
 import { namespaceLimitsFromConfig } from '../config.js';
-import type { NamenodeEnv } from '../env.js';
 import { callQueueSettings, configKeyWithRpcPort } from './call-queue-config.js';
 import type { Services } from './services.js';
 

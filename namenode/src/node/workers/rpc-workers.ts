@@ -4,9 +4,9 @@ import { type Network, systemNetwork } from '@rfs/base/network';
 import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { type PoolWorker, RecordChannel, WorkerPool } from '@rfs/base/threads';
 import { protocols, RelayMainEnd, type RpcMethodEntry, type RpcServer } from '@rfs/protocol/rpc';
+import type { NamenodeEnv } from '../../environment/index.js';
 import { WORKER_METHODS } from '../../workers/index.js';
 import type { NamenodeCore } from '../core.js';
-import type { NamenodeEnv } from '../env.js';
 import type { NamenodeServices } from '../services/open-services.js';
 import { postRecords, type RpcMainThreadCalls, type RpcWorkerCalls, type RpcWorkerData } from './worker-calls.js';
 

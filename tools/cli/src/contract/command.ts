@@ -1,7 +1,8 @@
 import type { Config, ConfigRule, OptionTable } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import type { DfsClient } from '@rfs/client/dfs';
-import type { NamenodeEnv, NamenodeFeature } from '@rfs/namenode/node';
+import type { NamenodeEnv } from '@rfs/namenode/environment';
+import type { NamenodeFeature } from '@rfs/namenode/node';
 import type { RemoteStoreDriver } from '@rfs/namenode/store';
 import { plainText, type Terminal, type TerminalText } from '../terminal/index.js';
 import type { DoctorFinding } from './finding.js';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { visitBackupPageRows } from '@rfs/namenode/federation';
 import { TablePrefix } from '@rfs/namenode/namespace';
-import { readBackup } from '@rfs/namenode/node';
+import { readBackup } from '@rfs/namenode/offline';
 import { ARCHIVED_BACKUP_FILE } from './archive.js';
 import type { ReleaseArchiveCluster } from './cluster.js';
 

@@ -221,7 +221,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
   { path: 'namenode/src/store/lmdb.ts', kinds: ['fs'], reason: 'makes the directories of copies of the real store' },
   { path: 'features/remote-store/src/engines/tikv.ts', kinds: ['concat'], reason: 'keys and values get a prefix' },
   {
-    path: 'namenode/src/node/storage/directories/copy.ts',
+    path: 'namenode/src/storage/directories/copy.ts',
     kinds: ['fs'],
     reason: 'copies files between name directories',
   },
@@ -235,7 +235,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     reason: 'starts the thread of an engine',
   },
   { path: 'namenode/src/store/remote/serve-engine.ts', kinds: ['process'], reason: 'is the thread of an engine' },
-  { path: 'namenode/src/node/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
+  { path: 'namenode/src/storage/backup-thread.ts', kinds: ['process'], reason: 'is the thread of a backup' },
   { path: 'tools/testing/src/damage/crashing-entry.fixture.ts', kinds: ['exit'], reason: 'plants a crash' },
   {
     path: 'features/migration/src/command/rehearsal.ts',
@@ -248,7 +248,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     kinds: ['fs', 'chance'],
     reason: 'writes an image with its MD5, in a thread that may block',
   },
-  { path: 'namenode/src/node/offline/', kinds: ['fs'], reason: 'reads backups' },
+  { path: 'namenode/src/offline/', kinds: ['fs'], reason: 'reads backups' },
   { path: 'features/backup/src/', kinds: ['fs'], reason: 'writes backups' },
   { path: 'features/migration/src/tests/', kinds: ['chance'], reason: 'the MD5 of an image' },
   { path: 'features/tiering/src/commands/mover.ts', kinds: ['fs'], reason: 'the list of paths that the user names' },

@@ -101,7 +101,7 @@ export const PURE_MAY_IMPORT: readonly string[] = [
   're2js',
 ];
 
-/** The upper layers of the namenode, from the top down. `node` is above them all. */
+/** The upper layers of the namenode, from the top down. `node`, `offline`, `storage` and `environment` are above them all. */
 const NAMENODE_LAYERS = [
   'endpoints',
   'workers',
@@ -123,6 +123,8 @@ const NAMENODE_CORE = [
   'consensus/replicator',
   'store',
 ];
+/** What only the directories that open a namenode's files may import in addition. */
+const RAFT_STORAGE = ['consensus/raft', 'consensus/journal', 'consensus/state-transfer'];
 
 /**
  * For directories of a package: which other directories of the package each may import. A directory that is not listed may import
@@ -132,6 +134,17 @@ export const ALLOWED_DIRECTORY_IMPORTS: Readonly<Record<string, readonly string[
   ...Object.fromEntries(
     NAMENODE_LAYERS.map((layer, at) => [`namenode/src/${layer}`, [...NAMENODE_LAYERS.slice(at + 1), ...NAMENODE_CORE]]),
   ),
+  'namenode/src/offline': ['storage', 'environment', 'federation', ...NAMENODE_CORE, ...RAFT_STORAGE],
+  'namenode/src/storage': [
+    'environment',
+    'federation',
+    'active',
+    'datanodes',
+    'runtime',
+    ...NAMENODE_CORE,
+    ...RAFT_STORAGE,
+  ],
+  'namenode/src/environment': ['consensus/peers', 'consensus/replicator', 'store'],
   'namenode/src/consensus/raft': ['generated', 'messages'],
   'namenode/src/policy-engine': [],
   'namenode/src/namespace': ['generated', 'messages', 'policy-engine'],

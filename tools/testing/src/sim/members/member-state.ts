@@ -1,7 +1,7 @@
 import type { RaftReplicator } from '@rfs/namenode/consensus/replicator';
 import type { StateMachine } from '@rfs/namenode/namespace';
-import type { StateReplication } from '@rfs/namenode/node';
 import type { ReplicatedLog } from '@rfs/namenode/runtime';
+import type { StateReplication } from '@rfs/namenode/storage';
 import type { VerifiedStore } from '@rfs/namenode/store';
 import type { HashedMemoryStore } from './hashed-store.js';
 

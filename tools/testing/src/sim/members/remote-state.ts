@@ -3,7 +3,7 @@ import type { LogIndex } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import type { Store } from '@rfs/base/store';
 import { MEMORY_RESIDENT_KEY_RANGES, raftGroupIdOf, type StateMachine } from '@rfs/namenode/namespace';
-import { RemoteStoreApplier, RowPrefetchingLog } from '@rfs/namenode/node';
+import { RemoteStoreApplier, RowPrefetchingLog } from '@rfs/namenode/storage';
 import { DIGEST_RANGE_START_KEY, STORE_DIGEST_KEY, VerifiedStore } from '@rfs/namenode/store';
 import { assertInvariant } from '../world/invariant.js';
 import type { SimProcess } from '../world/process.js';
