@@ -1,9 +1,6 @@
-import { once } from 'node:events';
 import type { HeapProfiler } from 'node:inspector';
-import { connect } from 'node:net';
 import { dirname, join } from 'node:path';
 import process from 'node:process';
-import { json } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { StoreWriter } from '@rfs/base/store';
 import { NamespaceHarness } from '@rfs/namenode/namespace/harness.fixture';
@@ -24,6 +21,7 @@ import {
   renameCall,
 } from '../operations/index.js';
 import { NamenodeProcess, readMetrics, SERVER_AND_LOAD_CORES, withScratchDirectory } from '../peers/index.js';
+import { recordDuring } from '../profile/index.js';
 import { checkBudget, type Tally } from './budgets.js';
 
 const FILES = 300;
@@ -114,9 +112,7 @@ async function checkCalls(
 
 /** The bytes of JavaScript heap that each function of the namenode's main thread allocates during `work`. */
 async function allocationsDuring(probe: string, work: () => Promise<unknown>): Promise<Tally> {
-  const socket = connect(probe);
-  await once(socket, 'data');
-  await work();
+  const { recordings } = await recordDuring<HeapProfiler.SamplingHeapProfileNode, unknown>([probe], work);
   const tally: Tally = new Map();
   const add = ({ callFrame, selfSize, children }: HeapProfiler.SamplingHeapProfileNode, owner?: string): void => {
     // How often timers run depends on the speed of the machine.
@@ -126,7 +122,7 @@ async function allocationsDuring(probe: string, work: () => Promise<unknown>): P
     if (charged !== undefined) addTo(tally, charged, selfSize);
     for (const child of children) add(child, charged);
   };
-  add((await json(socket.end())) as HeapProfiler.SamplingHeapProfileNode);
+  add(recordings[0]!);
   return tally;
 }
 

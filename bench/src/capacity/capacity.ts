@@ -5,6 +5,7 @@ import type { OptionTable } from '@rfs/base/config';
 import { Testbed } from '../disks/index.js';
 import { oneOf, option, parseNumber, parseOptions } from '../options/index.js';
 import { parseSystemName, THIS_CHECKOUT } from '../peers/index.js';
+import { CpuProfiler } from '../profile/index.js';
 import { Comparison } from '../report/index.js';
 import {
   auditLogOf,
@@ -14,6 +15,7 @@ import {
   startCapacityCluster,
 } from './clusters.js';
 import { startCapacityGenerator } from './generator.js';
+import { profileRound } from './profiled-round.js';
 import { type CapacityRound, type CapacitySubject, measureRound, warmUp } from './rounds.js';
 
 const WORKERS_KEY = 'rfs.namenode.rpc.workers';
@@ -24,15 +26,16 @@ const SETUPS: Readonly<Record<string, CapacitySetup>> = {
 };
 /** The loads of bench/go/main.go. */
 const LOADS = ['mix', 'files', 'open', 'stat', 'list'];
-const FIGURES: Readonly<Record<Exclude<keyof CapacityRound, 'compilerShare'>, string>> = {
-  perSecond: 'operations per second',
-  p50Ms: 'p50, ms',
-  p99Ms: 'p99, ms',
-  processUs: 'CPU time of the active namenode, µs',
-  threadUs: '... of its busiest thread, µs',
-  threadPercent: '... share of that thread, %',
-  othersUs: 'CPU time of the other members, µs',
-  generatorUs: 'CPU time of the load generator in µs (not compared)',
+/** The rows of a table. A figure that a setup lacks is undefined. */
+const FIGURES: Readonly<Record<string, (round: CapacityRound, setup: CapacitySetup) => number | undefined>> = {
+  'operations per second': (round) => round.perSecond,
+  'p50, ms': (round) => round.p50Ms,
+  'p99, ms': (round) => round.p99Ms,
+  'CPU time of the active namenode, µs': (round) => round.processUs,
+  '... of its busiest thread, µs': (round) => round.threadUs,
+  'CPU time of the other members, µs': (round, setup) => (setup.isReplicated ? round.othersUs : undefined),
+  "... of a follower's main thread, µs": (round) => round.mainThreadsUs[1],
+  'CPU time of the load generator in µs (not compared)': (round) => round.generatorUs,
 };
 
 /** How many calls does a namenode serve for a large cluster, and which thread limits that? bench/results/capacity.md describes the rows. */
@@ -50,7 +53,12 @@ const options = parseOptions({
   /** The number of files before the first row. The default gives each client one full directory. */
   files: option.number(16_000),
   define: option.settings(),
+  /** Profiles one more round of each row on rfs, and prints the main threads' time by subsystem. */
+  profile: option.flag(),
+  /** How many functions that table lists for each subsystem. */
+  functions: option.number(0, 0),
 });
+const profiler = options.profile ? new CpuProfiler(new Testbed().directory) : undefined;
 const rows = options.rows.map((row) => ({ ...row, clients: row.clients ?? options.clients }));
 const systems = (await Promise.all(options.peers.map(systemsOf))).flat();
 const clusters: CapacityCluster[] = [];
@@ -107,7 +115,7 @@ async function measureSetup(setup: CapacitySetup): Promise<void> {
         datanodes: options.datanodes,
         usesTokens: setup.isProduction,
       });
-      subjects.push({ name: system.name, cluster, generator });
+      subjects.push({ name: system.name, isApache: system.isApache, cluster, generator });
       await measureRound(subjects[at]!, `fill ${options.files}`);
       await measureRound(subjects[at]!, `mix ${options['warm-up']}`);
       if (setup.isProduction && statSync(auditLogOf(testbed)).size === 0)
@@ -130,13 +138,19 @@ async function measureRow(
     `${setup.title}, \`${load}\`, ${clients === 1 ? 'one client' : `${clients} clients`}`,
     subjects.map(({ name }) => name),
   );
-  const figures = Object.entries(FIGURES).filter(([key]) => setup.isReplicated || key !== 'othersUs');
+  const command = `${load} ${options.seconds} ${clients}`;
   for (const subject of subjects) await warmUp(subject, load, options.seconds, clients);
   for (let count = 0; count < options.rounds; count++) {
     for (const subject of subjects) {
-      const round = await measureRound(subject, `${load} ${options.seconds} ${clients}`);
-      for (const [key, title] of figures) table.record(title, subject.name, [round[key as keyof CapacityRound]]);
+      const round = await measureRound(subject, command);
+      for (const [title, figureOf] of Object.entries(FIGURES)) {
+        const figure = figureOf(round, setup);
+        if (figure !== undefined) table.record(title, subject.name, [figure]);
+      }
     }
   }
-  return table.toMarkdown();
+  const tables = [table.toMarkdown()];
+  for (const subject of subjects.filter(({ isApache }) => !isApache))
+    if (profiler !== undefined) tables.push(await profileRound(profiler, subject, command, options.functions));
+  return tables.join('');
 }

@@ -14,6 +14,8 @@ const COMPILING_CLIENTS = 4;
 
 /** The figures of one round. CPU times are in µs per operation. */
 export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
+  /** The number of operations. */
+  readonly count: number;
   readonly perSecond: number;
   /** The process of the active namenode. */
   readonly processUs: number;
@@ -22,6 +24,8 @@ export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
   /** The active namenode's busiest thread other than a compiler, whose time limits the rate on any number of cores. */
   readonly threadUs: number;
   readonly threadPercent: number;
+  /** The main thread of each namenode, with the active one first. */
+  readonly mainThreadsUs: readonly number[];
   readonly generatorUs: number;
   /** The part of the active namenode's time that a JVM has spent compiling, from 0 to 1. */
   readonly compilerShare: number;
@@ -30,6 +34,7 @@ export interface CapacityRound extends Pick<CapacityResult, 'p50Ms' | 'p99Ms'> {
 /** A cluster under load. */
 export interface CapacitySubject {
   readonly name: string;
+  readonly isApache: boolean;
   readonly cluster: CapacityCluster;
   readonly generator: CapacityGenerator;
 }
@@ -41,7 +46,13 @@ export async function measureRound(
 ): Promise<CapacityRound> {
   const [pid = 0, ...otherPids] = [...cluster.namenodes, ...cluster.journalNodes].map(({ pid }) => pid);
   const othersMs = (): number => otherPids.reduce((sum, other) => sum + cpuMs(other), 0);
-  const before = { processMs: cpuMs(pid), othersMs: othersMs(), threads: cpuSecondsByThread(pid) };
+  const mainSeconds = (): number[] => cluster.namenodes.map(({ pid }) => cpuSecondsByThread(pid).get(pid)!);
+  const before = {
+    mainSeconds: mainSeconds(),
+    processMs: cpuMs(pid),
+    othersMs: othersMs(),
+    threads: cpuSecondsByThread(pid),
+  };
   const { count, seconds, p50Ms, p99Ms, cpuSeconds, wrong, failed, retried } = await generator(command);
   if (wrong.count + failed.count > 0) throw new Error(`${name}, ${command}: ${JSON.stringify({ wrong, failed })}`);
 
@@ -58,6 +69,8 @@ export async function measureRound(
       `${formatFigure(processUs)} µs (${busiest.join(', ')})${retried.count > 0 ? `, retried ${JSON.stringify(retried)}` : ''}\n`,
   );
   return {
+    count,
+    mainThreadsUs: mainSeconds().map((total, at) => ((total - before.mainSeconds[at]!) * 1e6) / count),
     perSecond: count / seconds,
     p50Ms,
     p99Ms,
