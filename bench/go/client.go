@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"math/rand/v2"
@@ -129,7 +130,6 @@ func (c *client) write(f *file) error {
 	located := response.get(1)
 	f.block = decodeBlock(located.get(1))
 	f.block.length = 1 + c.random.Uint64N(1<<20)
-	var reported sync.WaitGroup
 	for field, target := range located.fields() {
 		if field == 3 {
 			d := datanodes[string(target.bytes.get(1).get(3))]
@@ -137,11 +137,18 @@ func (c *client) write(f *file) error {
 				return errors.New("the cluster has other datanodes than those of this program")
 			}
 			f.datanodes = append(f.datanodes, d)
-			d.add(f.block, &reported)
 		}
 	}
-	reported.Wait()
 	last := newMessage().bytes(1, located.get(1).get(1)).number(2, f.block.id).number(3, f.block.generationStamp).number(4, f.block.length)
+	if err := c.checkWriter(f.datanodes, last); err != nil {
+		return err
+	}
+	// Hadoop's client would call `complete` at once, and again after 400 ms if the active namenode still lacks the reports.
+	var reported sync.WaitGroup
+	for _, d := range f.datanodes {
+		d.add(f.block, &reported)
+	}
+	reported.Wait()
 	request = newMessage().text(1, path).text(2, c.name).bytes(3, last).number(4, f.id)
 	// Apache processes incremental reports after its response, so the first attempt may be too early.
 	for start := time.Now(); time.Since(start) < retryPeriod; time.Sleep(completePause) {
@@ -150,6 +157,22 @@ func (c *client) write(f *file) error {
 		}
 	}
 	return fmt.Errorf("%s does not become complete", f.name)
+}
+
+// checkWriter makes the checks of a pipeline's datanodes, at the same time.
+func (c *client) checkWriter(pipeline []*datanode, extended message) error {
+	if !*usesTokens || !pipeline[0].isRfs {
+		return nil
+	}
+	results := make(chan error)
+	for _, d := range pipeline {
+		go func() { results <- d.checkWriter(extended, c.connection.user) }()
+	}
+	var err error
+	for range pipeline {
+		err = cmp.Or(<-results, err)
+	}
+	return err
 }
 
 func (c *client) open(f *file) error {

@@ -81,9 +81,20 @@ func (c *connection) call(method string, request message) (message, error) {
 		}
 		retried.add("%s: %v", method, err)
 		c.close()
-		c.current, c.failedOver = (c.current+1)%len(namenodes), time.Now()
+		c.current, c.failedOver = (c.current+1)%servingCount, time.Now()
 		time.Sleep(retryPause)
 	}
+}
+
+// mustCall exits after an error.
+func (c *connection) mustCall(method string, request message) message {
+	response, err := c.call(method, request)
+	exitOn(err)
+	return response
+}
+
+func (c *connection) requestHeader(method string) message {
+	return newMessage().text(1, method).text(2, c.protocol).number(3, 1)
 }
 
 // callOnce makes a call without retries.
@@ -99,7 +110,7 @@ func (c *connection) attempt(method string, request message, retries int32) (res
 			return nil, fmt.Errorf("cannot connect to %s: %v", namenodes[c.current], err)
 		}
 	}
-	response, err = c.exchange(c.callID, retries, newMessage().text(1, method).text(2, c.protocol).number(3, 1), request)
+	response, err = c.exchange(c.callID, retries, c.requestHeader(method), request)
 	if err != nil && exceptionClass(err) == "" {
 		c.close()
 	}
@@ -173,32 +184,38 @@ func (c *connection) send(callID, retries int32, parts ...message) error {
 
 // exchange sends a frame and reads the response. After any error but an exception, the socket is unusable.
 func (c *connection) exchange(callID, retries int32, parts ...message) (message, error) {
-	const success, fatal = 0, 2
 	if err := c.send(callID, retries, parts...); err != nil {
 		return nil, err
 	}
+	id, response, err := c.receive()
+	if id != callID && (err == nil || exceptionClass(err) != "") {
+		wrong.add("a response to call %d instead of %d", id, callID)
+		return nil, errors.New("a response to another call")
+	}
+	return response, err
+}
+
+// receive reads the next response. Its call id is valid if there is no error, or an exception.
+func (c *connection) receive() (callID int32, response message, err error) {
+	const success, fatal = 0, 2
 	size, err := c.reader.Peek(4)
 	if err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	length := 4 + int(binary.BigEndian.Uint32(size))
 	c.in = slices.Grow(c.in[:0], length)[:length]
 	if _, err := io.ReadFull(c.reader, c.in); err != nil {
-		return nil, err
+		return 0, nil, err
 	}
 	header, rest := cutDelimited(c.in[4:])
-	status := header.getNumber(2)
+	callID, status := int32(header.getNumber(1)), header.getNumber(2)
 	if status == fatal {
-		return nil, fmt.Errorf("%s: %.300s", header.get(4), header.get(5))
-	}
-	if id := int32(header.getNumber(1)); id != callID {
-		wrong.add("a response to call %d instead of %d", id, callID)
-		return nil, errors.New("a response to another call")
+		return 0, nil, fmt.Errorf("%s: %.300s", header.get(4), header.get(5))
 	}
 	if status != success {
 		class := string(header.get(4))
-		return nil, &exception{class[strings.LastIndex(class, ".")+1:], string(header.get(5))}
+		return callID, nil, &exception{class[strings.LastIndex(class, ".")+1:], string(header.get(5))}
 	}
-	response, _ := cutDelimited(rest)
-	return response, nil
+	response, _ = cutDelimited(rest)
+	return callID, response, nil
 }

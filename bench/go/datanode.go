@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"sync"
 	"time"
 )
@@ -16,6 +17,8 @@ const (
 	capacityBytes     = 1 << 50
 	registerCommand   = 5
 	receivedBlock     = 2
+	activeState       = 0
+	rfsMemberField    = 1002
 )
 
 type block struct{ id, generationStamp, length uint64 }
@@ -25,23 +28,27 @@ type datanode struct {
 	ip     net.IP
 	uuid   string
 	actors []*actor
-	// The lock also guards `isRegistered` and `unreported` of the actors.
+	isRfs  bool // whether the namenodes are those of rfs
+	// The lock also guards `isRegistered`, `isActive` and `unreported` of the actors.
 	lock     sync.Mutex
 	replicas map[block]struct{}
 }
 
-// actor reports to one namenode.
+// actor reports to one namenode. It makes one call at a time, and the replicas that arrive meanwhile share the next report.
 type actor struct {
 	*datanode
 	connection   *connection
 	wake         chan struct{}
+	checker      writerChecker
 	isRegistered bool
+	isActive     bool // according to the last heartbeat
 	unreported   []newReplica
+	outstanding  sync.WaitGroup // counts the replicas in `unreported` and in the current call
 }
 
 type newReplica struct {
 	block
-	reported *sync.WaitGroup
+	reported *sync.WaitGroup // nil if no client waits
 }
 
 // startDatanode returns when each namenode has the datanode's full report. Its identity depends only on `index`.
@@ -52,31 +59,55 @@ func startDatanode(index int) *datanode {
 		replicas: map[block]struct{}{},
 	}
 	for namenode := range namenodes {
-		a := &actor{datanode: d, connection: newConnection(datanodeProtocol, superuser, namenode), wake: make(chan struct{}, 1)}
-		a.connection.localIP = d.ip
+		connect := func() *connection {
+			c := newConnection(datanodeProtocol, superuser, namenode)
+			c.localIP = d.ip
+			return c
+		}
+		a := &actor{datanode: d, connection: connect(), checker: writerChecker{newConnection: connect}, wake: make(chan struct{}, 1)}
 		d.actors = append(d.actors, a)
 		first, err := a.register()
 		exitOn(err)
+		d.isRfs = first.isRfs
 		go a.run(first)
 	}
 	return d
 }
 
-// add stores a replica. `reported` counts the registered actors that have not reported it yet.
+// add stores a replica. `reported` counts the reports to an active namenode that have not been acknowledged yet.
 func (d *datanode) add(b block, reported *sync.WaitGroup) {
 	d.lock.Lock()
 	defer d.lock.Unlock()
 	d.replicas[b] = struct{}{}
 	for _, a := range d.actors {
 		if a.isRegistered {
-			reported.Add(1)
-			a.unreported = append(a.unreported, newReplica{b, reported})
+			replica := newReplica{block: b}
+			if a.isActive {
+				replica.reported = reported
+				reported.Add(1)
+			}
+			a.outstanding.Add(1)
+			a.unreported = append(a.unreported, replica)
 			select {
 			case a.wake <- struct{}{}:
 			default:
 			}
 		}
 	}
+}
+
+// awaitReports returns when every namenode has acknowledged all replicas, or has failed. No replica may be added meanwhile.
+func (d *datanode) awaitReports() {
+	for _, a := range d.actors {
+		a.outstanding.Wait()
+	}
+}
+
+// activeNamenode returns the index of the active namenode, or 0 if none is known.
+func (d *datanode) activeNamenode() int {
+	d.lock.Lock()
+	defer d.lock.Unlock()
+	return max(0, slices.IndexFunc(d.actors, func(a *actor) bool { return a.isActive }))
 }
 
 func (d *datanode) remove(b block) {
@@ -86,14 +117,17 @@ func (d *datanode) remove(b block) {
 }
 
 // registration has the encoded parts that all calls after a registration repeat.
-type registration struct{ self, pool, storage, heartbeat message }
+type registration struct {
+	self, pool, storage, heartbeat message
+	isRfs                          bool
+}
 
 // run registers again after every error, so that a restarted namenode learns all replicas.
 func (a *actor) run(current registration) {
 	for {
 		retried.add("datanode %s: %v", a.ip, a.serve(current))
 		for err := error(nil); ; {
-			release(a.takeUnreported(false))
+			a.release(a.takeUnreported(false))
 			a.connection.close()
 			time.Sleep(reconnectPause)
 			if current, err = a.register(); err == nil {
@@ -110,6 +144,7 @@ func (a *actor) register() (r registration, err error) {
 		return r, err
 	}
 	namespace := version.get(1)
+	r.isRfs = namespace.getNumber(rfsMemberField) != 0
 	cluster, ip, storageID := namespace.get(4), a.ip.String(), "DS-"+a.uuid
 	id := newMessage().text(1, ip).text(2, ip).text(3, a.uuid).number(4, 9866).number(5, 9864).number(6, 9867)
 	layout := newMessage().number(1, layoutVersion).number(2, cluster.getNumber(2)).bytes(3, cluster.get(3)).number(4, cluster.getNumber(4))
@@ -122,7 +157,7 @@ func (a *actor) register() (r registration, err error) {
 	if _, err = a.connection.callOnce("registerDatanode", newMessage().bytes(1, r.self)); err != nil {
 		return r, err
 	}
-	response, err := a.connection.callOnce("sendHeartbeat", append(newMessage(), r.heartbeat...).number(9, 1))
+	response, err := a.heartbeat(append(newMessage(), r.heartbeat...).number(9, 1))
 	if err != nil {
 		return r, err
 	}
@@ -152,7 +187,7 @@ func (a *actor) serve(r registration) (err error) {
 	for err == nil {
 		select {
 		case <-ticker.C:
-			err = a.sendHeartbeat(r)
+			err = a.pollCommands(r)
 		case <-a.wake:
 			err = a.reportNewReplicas(r)
 		}
@@ -160,8 +195,17 @@ func (a *actor) serve(r registration) (err error) {
 	return err
 }
 
-func (a *actor) sendHeartbeat(r registration) error {
-	response, err := a.connection.callOnce("sendHeartbeat", r.heartbeat)
+// heartbeat notes the role of the namenode, and returns the response.
+func (a *actor) heartbeat(request message) (message, error) {
+	response, err := a.connection.callOnce("sendHeartbeat", request)
+	a.lock.Lock()
+	defer a.lock.Unlock()
+	a.isActive = err == nil && response.get(2).getNumber(1) == activeState
+	return response, err
+}
+
+func (a *actor) pollCommands(r registration) error {
+	response, err := a.heartbeat(r.heartbeat)
 	for field, command := range response.fields() {
 		if field == 1 && command.bytes.getNumber(1) == registerCommand {
 			return errors.New("the namenode requests a registration")
@@ -175,7 +219,7 @@ func (a *actor) reportNewReplicas(r registration) error {
 	if len(batch) == 0 {
 		return nil
 	}
-	defer release(batch)
+	defer a.release(batch)
 	report := newMessage().bytes(1, r.storage.get(1)).bytes(3, r.storage)
 	for _, b := range batch {
 		encoded := newMessage().number(1, b.id).number(2, b.generationStamp).number(3, b.length)
@@ -189,11 +233,15 @@ func (a *actor) takeUnreported(staysRegistered bool) (batch []newReplica) {
 	a.lock.Lock()
 	defer a.lock.Unlock()
 	batch, a.unreported, a.isRegistered = a.unreported, nil, staysRegistered
+	a.isActive = a.isActive && staysRegistered
 	return batch
 }
 
-func release(batch []newReplica) {
+func (a *actor) release(batch []newReplica) {
 	for _, replica := range batch {
-		replica.reported.Done()
+		if replica.reported != nil {
+			replica.reported.Done()
+		}
+		a.outstanding.Done()
 	}
 }

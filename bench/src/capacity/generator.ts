@@ -18,6 +18,10 @@ export interface CapacityResult {
   readonly p50Ms: number;
   readonly p99Ms: number;
   readonly maxMs: number;
+  /** The rate of a client at the slowest namenode, divided by that at the fastest: 1 if no namenode starves its clients. */
+  readonly evenness: number;
+  /** The number of `rfsCheckWriter` calls that have succeeded. */
+  readonly writerChecks: number;
   /** The CPU time of the generator itself. */
   readonly cpuSeconds: number;
   /** Responses that contradict an acknowledged change. */
@@ -31,9 +35,11 @@ export interface CapacityResult {
 export interface CapacityGeneratorOptions {
   /** Their RPC addresses, as host:port. All must be running at the start, and have no other datanodes. */
   readonly namenodes: readonly string[];
+  /** How many of the first namenodes serve clients; by default all. The others only get reports. */
+  readonly servingCount?: number;
   readonly clients: number;
   readonly datanodes: number;
-  /** The clients log in with a delegation token, and require block tokens. */
+  /** The clients log in with a delegation token, and require block tokens. The datanodes of rfs then check each writer. */
   readonly usesTokens?: boolean;
 }
 
@@ -43,10 +49,10 @@ export type CapacityGenerator = (command: string) => Promise<CapacityResult>;
 /** Builds and starts the load generator in bench/go, which runs until the testbed is closed. Needs Go. */
 export async function startCapacityGenerator(
   testbed: Testbed,
-  { namenodes, clients, datanodes, usesTokens = false }: CapacityGeneratorOptions,
+  { namenodes, servingCount = namenodes.length, clients, datanodes, usesTokens = false }: CapacityGeneratorOptions,
 ): Promise<CapacityGenerator> {
   const program = join(testbed.directory, 'generator');
   await runProgram('go', ['build', '-C', SOURCE, '-buildvcs=false', '-o', program]);
-  const flags = Object.entries({ namenodes, clients, datanodes, tokens: usesTokens });
+  const flags = Object.entries({ namenodes, serving: servingCount, clients, datanodes, tokens: usesTokens });
   return testbed.startCoprocess('generator', [program, ...flags.map(([name, value]) => `-${name}=${value}`)]);
 }

@@ -57,9 +57,10 @@ export async function startApache(options: BenchmarkedSystemOptions): Promise<Be
 /**
  * The class path of Hadoop's programs with the configuration of a peer. The first call fetches the jars. Programs that are
  * started afterwards also find Hadoop's native library.
+ * @param jars a directory with the jars of another version
  */
-export async function hadoopClassPath(conf: string): Promise<string> {
+export async function hadoopClassPath(conf: string, jars?: string): Promise<string> {
   const cache = (await runProgram('bash', [join(COMPAT, 'setup.sh')])).trim();
   process.env.LD_LIBRARY_PATH = join(cache, 'native');
-  return `${conf}:${cache}/conf:${cache}/lib/*`;
+  return `${conf}:${cache}/conf:${jars ?? join(cache, 'lib')}/*`;
 }

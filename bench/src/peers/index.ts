@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApache } from './apache.js';
-import { startApacheQuorum } from './apache-quorum.js';
+import { startApacheQuorum } from './apache-namenodes.js';
 import { type BenchmarkedSystem, parseSystemName, SERVER_CORE } from './peer.js';
 import type { QuorumCluster } from './quorum.js';
 import { startRfs } from './rfs.js';
@@ -10,7 +10,7 @@ import { startRfsQuorum } from './rfs-quorum.js';
 import { startSecureCluster } from './secure-cluster.js';
 
 export { hadoopClassPath, startApache } from './apache.js';
-export { startApacheQuorum } from './apache-quorum.js';
+export { startApacheNamenodes } from './apache-namenodes.js';
 export { preparePageCacheMemory } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
