@@ -9,10 +9,8 @@ function rewritingFailures<Response>(
   sink: ReplySink<Response>,
   rewrite: (refusal: Failure) => Failure,
 ): ReplySink<Response> {
-  const { replyBytes } = sink;
   return {
     reply: (response, stateId) => sink.reply(response, stateId),
-    ...(replyBytes === undefined ? {} : { replyBytes: replyBytes.bind(sink) }),
     fail: (refusal, stateId) => sink.fail(rewrite(refusal), stateId),
   };
 }

@@ -1,16 +1,14 @@
 // The reads that make up nearly all calls of a cluster. Worker threads serve them too.
-import { ByteReader } from '@rfs/base/bytes';
 import type { Clock } from '@rfs/base/env';
 import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import {
-  type DirectoryListingProto,
-  decodeGetListingResponseProto,
-  type GetBlockLocationsResponseProto,
-  type GetListingResponseProto,
-  type HdfsFileStatusProto,
+import type {
+  DirectoryListingProto,
+  GetBlockLocationsResponseProto,
+  GetListingResponseProto,
+  HdfsFileStatusProto,
 } from '@rfs/protocol/messages';
-import type { CallContext, ReplySink, RequestOf } from '@rfs/protocol/service';
+import { type CallContext, EncodedResponse, type ReplySink, type RequestOf } from '@rfs/protocol/service';
 import type { LocationPurpose } from '../blocks/index.js';
 import {
   type Caller,
@@ -199,14 +197,13 @@ function servePage(
   deps: FrequentReadDeps,
   directory: Directory,
   after: string,
-  sink: ReplySink<GetListingResponseProto>,
+  sink: ReplySink<GetListingResponseProto | EncodedResponse>,
 ): void {
   const { listingCache, machine, config } = deps;
   const { bytes } =
     listingCache.get(directory, after) ??
     listingCache.put(directory, after, listEntries(machine.tree, directory, after, config.listingLimit));
-  if (sink.replyBytes !== undefined) sink.replyBytes(bytes, deps.machine.appliedIndex);
-  else sink.reply(decodeGetListingResponseProto(new ByteReader(bytes), bytes.length));
+  sink.reply(new EncodedResponse(bytes));
 }
 
 export const frequentReadCalls = {

@@ -102,7 +102,6 @@ export class AccessPolicyGate {
 
 /** A call may make a check several times: before it is proposed, when it is applied, and after a miss of a remote store. */
 class AuditedCall<Response> implements ReplySink<Response> {
-  readonly replyBytes?: (response: Uint8Array, stateId: number) => void;
   private readonly sink: ReplySink<Response>;
   private readonly audit: (decision: AccessDecision) => void;
   private readonly refusal: () => AccessDecision;
@@ -113,11 +112,6 @@ class AuditedCall<Response> implements ReplySink<Response> {
     this.refusal = refusal;
     this.sink = sink;
     this.audit = audit;
-    if (sink.replyBytes === undefined) return;
-    this.replyBytes = (response, stateId) => {
-      this.record(false);
-      sink.replyBytes?.(response, stateId);
-    };
   }
 
   add(decision: AccessDecision): void {

@@ -64,7 +64,6 @@ export interface FederationDeps
   readonly balancerBlocks: BalancerBlocksService;
   /** If undefined, there are no load reports and no controller. */
   readonly control?: ControllerRpcDeps | undefined;
-  readonly stateId: () => number;
 }
 
 const NOT_COORDINATING = failure('StandbyException', 'This namenode does not lead the root group of the federation');
@@ -115,7 +114,6 @@ export class FederationLayer {
       group,
       find,
       leaders,
-      stateId: deps.stateId,
       listings: deps.listings,
       topCalls: deps.topCalls,
       audit: deps.audit,

@@ -11,6 +11,7 @@ import {
   type CallContext,
   type ClientMethod,
   type ClientService,
+  decodingSink,
   NO_STATE_ID,
   type ReplySink,
   type RequestOf,
@@ -464,16 +465,21 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
       stateId: NO_STATE_ID,
       ...context,
     };
-    this.service.call(method, request, whole, {
-      reply: (response, stateId) => {
-        reply.response = response;
-        reply.stateId = stateId ?? this.machine.appliedIndex;
-      },
-      fail: (refusal, stateId) => {
-        reply.refusal = refusal;
-        reply.stateId = stateId ?? this.machine.appliedIndex;
-      },
-    });
+    this.service.call(
+      method,
+      request,
+      whole,
+      decodingSink<ResponseOf<M>>(method, {
+        reply: (response, stateId) => {
+          reply.response = response;
+          reply.stateId = stateId ?? this.machine.appliedIndex;
+        },
+        fail: (refusal, stateId) => {
+          reply.refusal = refusal;
+          reply.stateId = stateId ?? this.machine.appliedIndex;
+        },
+      }),
+    );
     return reply;
   }
 

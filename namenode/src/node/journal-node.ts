@@ -1,3 +1,4 @@
+import { promisify } from 'node:util';
 import { formatAddress } from '@rfs/base/address';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
@@ -20,7 +21,7 @@ import { addHaProtocol, NamenodeMetrics, openNamenodeHttpPort } from '../endpoin
 import type { NamenodeEnv, NodeConfig } from '../environment/index.js';
 import { httpAddress, rpcAddress } from '../environment/index.js';
 import { NEWEST_LOG_VERSION } from '../namespace/index.js';
-import { callbackToPromise, openIntegrityHistory, openNameDirectories } from '../storage/index.js';
+import { openIntegrityHistory, openNameDirectories } from '../storage/index.js';
 import { logInMember } from './login.js';
 import { mustRejoinRaftGroup } from './member/conflicting-groups.js';
 import { openRaftMember, startRaftGroupJoiner } from './member/group.js';
@@ -94,7 +95,7 @@ async function startMember(config: Config, system: NamenodeEnv, nodeConfig: Node
         limits: rpcLimitsFrom(config),
         ...security,
       }),
-    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
+    (opened) => promisify(opened.close.bind(opened))(),
   );
   const member = await openPeerServer(config, env, deps, { onCall: nodeMetrics.onCall }, lifecycle);
   await openProcessMetrics(metrics, lifecycle, clock, () => config.get(options.nameDirs));

@@ -1,10 +1,11 @@
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Disk } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import type { Store } from '@rfs/base/store';
 import { currentStateDirectory, removeInstalledSnapshotRecord } from '../consensus/state-transfer/index.js';
 import { openReadOnlyNamespace, readLastAppliedPosition } from '../namespace/index.js';
-import { callbackToPromise, removeRemoteStoreMarker } from '../storage/index.js';
+import { removeRemoteStoreMarker } from '../storage/index.js';
 import {
   addToStoreDigest,
   appendRowChecksum,
@@ -97,12 +98,10 @@ export async function localStoreCopyTarget(
     page: localPages(store),
     write: (fill) => {
       store.write((writer) => fill((key, value) => writer.put(key, value)));
-      return store.backlogBytes < MAX_BACKLOG_BYTES
-        ? Promise.resolve()
-        : callbackToPromise((done) => store.whenDurable(done));
+      return store.backlogBytes < MAX_BACKLOG_BYTES ? Promise.resolve() : promisify(store.whenDurable.bind(store))();
     },
     finish: async () => {
-      await callbackToPromise((done) => store.close(done));
+      await promisify(store.close.bind(store))();
       const final = join(directory, currentStateDirectory(undefined));
       removeLmdbStore(final);
       removeInstalledSnapshotRecord(disk, directory);

@@ -1,3 +1,4 @@
+import { promisify } from 'node:util';
 import { type Config, namenodeOptions as options, parseStoreUrl, redactUrlPassword } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { Lifecycle } from '@rfs/base/lifecycle';
@@ -6,7 +7,6 @@ import { Journal, journalHasEntry } from '../consensus/journal/index.js';
 import { readJournalRoster } from '../consensus/replicator/index.js';
 import type { OfflineCommandEnv } from '../environment/index.js';
 import {
-  callbackToPromise,
   type NameDirectories,
   openExistingNameDirectories,
   openStateDirectory,
@@ -86,7 +86,7 @@ export async function openSourceStore(
     lifecycle.open(
       'store',
       () => openLmdbStore(path),
-      (store) => callbackToPromise((done) => store.close(done)),
+      (store) => promisify(store.close.bind(store))(),
     );
   const local = url === '' ? await openLocal(await openStateDirectory(env.disk, directories.first, env)) : undefined;
   const source = local

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Config } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
@@ -16,7 +17,6 @@ import {
   StateMachine,
 } from '../namespace/index.js';
 import type { NameDirectories } from '../storage/index.js';
-import { callbackToPromise } from '../storage/index.js';
 import { computeStoreDigest, openLmdbStore, removeLmdbStore, storeDigestMismatchError } from '../store/index.js';
 import { localStoreCopyTarget, type StoreCopySource } from './copy-sources-and-targets.js';
 import { copyAndVerifyStore, openSourceStore, withJournal } from './copy-state.js';
@@ -69,7 +69,7 @@ export async function openLocalStoreCopy(
   return lifecycle.open(
     'copy of the store',
     () => openLmdbStore(join(directory, currentStateDirectory(undefined))),
-    (opened) => callbackToPromise((done) => opened.close(done)),
+    (opened) => promisify(opened.close.bind(opened))(),
   );
 }
 
@@ -93,8 +93,8 @@ async function replay(journal: Journal, store: Store, beforeEntry: BeforeEntry |
     for (let at = 0; at < entries.length; at = machine.appliedIndex + 1 - entries[0]!.index) {
       await beforeEntry?.(entries[at]!);
       machine.applyBatch(entries.slice(at, beforeEntry && at + 1), []);
-      if (store.backlogBytes >= BATCH_BYTES) await callbackToPromise((done) => store.whenDurable(done));
+      if (store.backlogBytes >= BATCH_BYTES) await promisify(store.whenDurable.bind(store))();
     }
   }
-  await callbackToPromise((done) => store.whenDurable(done));
+  await promisify(store.whenDurable.bind(store))();
 }

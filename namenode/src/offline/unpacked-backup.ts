@@ -1,13 +1,13 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { assert } from '@rfs/base/assert';
 import { nodeDisk } from '@rfs/base/disk';
 import type { Store } from '@rfs/base/store';
 import { currentStateDirectory } from '../consensus/state-transfer/index.js';
 import type { BackupSummary } from '../federation/index.js';
 import { InodeKind, namespaceEntryBatches, openReadOnlyNamespace, type ReadOnlyNamespace } from '../namespace/index.js';
-import { callbackToPromise } from '../storage/index.js';
 import { openLmdbStore } from '../store/index.js';
 import { copyRowsFromBackup, readBackup } from './backup-file.js';
 import { localStoreCopyTarget } from './copy-sources-and-targets.js';
@@ -56,7 +56,7 @@ export class UnpackedBackup {
   }
 
   async close(): Promise<void> {
-    for (const store of this.stores) await callbackToPromise((done) => store.close(done));
+    for (const store of this.stores) await promisify(store.close.bind(store))();
     await rm(this.directory, { recursive: true });
   }
 

@@ -8,6 +8,7 @@ import {
   type AuthMethod,
   type CallContext,
   type ClientMethod,
+  encodeResponse,
   NO_STATE_ID,
   type ReplySink,
 } from '@rfs/protocol/service';
@@ -90,7 +91,7 @@ export class ForwardedCallHandler {
       requestBytes: forwarded.request.length,
       span: span?.set('rfs.method', method),
     };
-    const replies = new EncodedResponse(sink, codec.response as Codec<unknown>, this.writer);
+    const replies = new EncodingSink(sink, codec.response as Codec<unknown>, this.writer);
     this.proceed(method, request, context, replies);
   }
 
@@ -117,7 +118,7 @@ export class ForwardedCallHandler {
 }
 
 /** Returns a response as encoded bytes, with the state id that it was read from. */
-class EncodedResponse implements ReplySink<unknown> {
+class EncodingSink implements ReplySink<unknown> {
   private readonly sink: ReplySink<ForwardedResponseProto>;
   private readonly codec: Codec<unknown>;
   private readonly writer: ByteWriter;
@@ -131,12 +132,8 @@ class EncodedResponse implements ReplySink<unknown> {
   /** The caller encodes the response before this returns, so one writer is enough for all responses. */
   reply(response: unknown, stateId?: number): void {
     this.writer.reset();
-    this.codec.encode(this.writer, response);
+    encodeResponse(this.writer, this.codec, response);
     this.sink.reply({ response: this.writer.written() }, stateId);
-  }
-
-  replyBytes(response: Uint8Array, stateId: number): void {
-    this.sink.reply({ response }, stateId);
   }
 
   fail(refusal: Failure): void {

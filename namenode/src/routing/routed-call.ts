@@ -1,8 +1,5 @@
-import { ByteReader, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
-import { failure } from '@rfs/protocol/exceptions';
-import { protocols } from '@rfs/protocol/rpc';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { CallRouteKind, ServeCall } from '../clients/index.js';
 import type { LinearizableReadSink } from '../consensus/replicator/index.js';
@@ -62,7 +59,7 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
   notReadyReason: Failure | undefined = undefined;
   /** When the call stops waiting for a leader; 0 if it has not started to wait. */
   heldUntilMs = 0;
-  protected readonly sink: ReplySink<unknown>;
+  private readonly sink: ReplySink<unknown>;
   private readonly rerouting: CallRerouter;
 
   constructor(
@@ -123,22 +120,6 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
     this.sink.fail(refusal, stateId);
   }
 
-  /** Sends the leader's response, which was read from a state at least as new as `stateId`. */
-  respond(response: Uint8Array, stateId: number): void {
-    const codec = protocols.client.methods[this.method].response as Codec<unknown>;
-    let message: unknown;
-    try {
-      message = codec.decode(new ByteReader(response), response.length);
-    } catch (error) {
-      if (!(error instanceof MalformedBytes)) throw error;
-      this.refuse(
-        failure('IOException', `Invalid response to ${this.method} from the active namenode: ${error.message}`),
-      );
-      return;
-    }
-    this.reply(message, stateId);
-  }
-
   readable(_index: LogIndex): void {
     this.rerouting.readable(this);
   }
@@ -156,16 +137,4 @@ export function isCallSafeToResend(method: ClientMethod, context: CallContext): 
 /** The refusals of a node that does not lead, that has no locations, or that is not ready. */
 function isTransient({ code }: Failure): boolean {
   return code === 'StandbyException' || code === 'ObserverRetryOnActiveException' || code === 'RetriableException';
-}
-
-/** A call whose receiver can forward responses as encoded bytes. */
-export class RoutedEncodedResponseCall extends RoutedCall {
-  override respond(response: Uint8Array, stateId: number): void {
-    this.replyBytes(response, stateId);
-  }
-
-  replyBytes(response: Uint8Array, stateId: number): void {
-    this.stage = CallRoutingStage.DONE;
-    this.sink.replyBytes!(response, stateId);
-  }
 }

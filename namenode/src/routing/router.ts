@@ -3,14 +3,20 @@ import { type Clock, PeriodicTask, type Timer } from '@rfs/base/env';
 import type { Failure } from '@rfs/base/failure';
 import { Step } from '@rfs/base/slow-operations';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
-import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
+import {
+  type CallContext,
+  type ClientMethod,
+  EncodedResponse,
+  NO_STATE_ID,
+  type ReplySink,
+} from '@rfs/protocol/service';
 import type { CallRouteKind, ServeCall } from '../clients/index.js';
 import type { RaftGroup, RaftMemberInfo } from '../consensus/replicator/index.js';
 import { callTraitsOf, needsLeader } from './calls.js';
 import { ReadCatchUpQueue } from './catch-up-queue.js';
 import { NOT_A_MEMBER_CODE } from './forward-protocol.js';
 import { LaggingFollowerRedirector } from './lagging-follower-redirector.js';
-import { type CallRerouter, CallRoutingStage, RoutedCall, RoutedEncodedResponseCall } from './routed-call.js';
+import { type CallRerouter, CallRoutingStage, RoutedCall } from './routed-call.js';
 
 const NO_LEADER_HINT = 'no leader has served the call. If this continues, run "rfs doctor"';
 
@@ -193,8 +199,7 @@ export class CallRouter implements CallRerouter {
       serve(method, request, context, sink);
       return;
     }
-    const Kind = sink.replyBytes === undefined ? RoutedCall : RoutedEncodedResponseCall;
-    this.route(new Kind(method, request, context, route, serve, sink, this), context.receivedMs);
+    this.route(new RoutedCall(method, request, context, route, serve, sink, this), context.receivedMs);
   }
 
   /**
@@ -363,7 +368,7 @@ export class CallRouter implements CallRerouter {
     if (response instanceof Uint8Array) {
       if (call.reads) this.counts.readsForwarded++;
       else this.counts.changesForwarded++;
-      call.respond(response, stateId);
+      call.reply(new EncodedResponse(response), stateId);
       return;
     }
     switch (response.code) {

@@ -12,8 +12,7 @@ import { callTraitsOf } from './calls.js';
 export function timeCalls(clock: Clock, slowCalls: SlowOperationSink | undefined, next: ServeCall): ServeCall {
   if (slowCalls === undefined) return next;
   return (method, request, context, sink) => {
-    const Kind = sink.replyBytes === undefined ? TimedCall : TimedEncodedResponseCall;
-    const call = new Kind(clock, slowCalls, method, request, context, sink);
+    const call = new TimedCall(clock, slowCalls, method, request, context, sink);
     context.timer = call;
     next(method, request, context, call);
   };
@@ -21,7 +20,7 @@ export function timeCalls(clock: Clock, slowCalls: SlowOperationSink | undefined
 
 /** PERF: one object is the timer and the sink of a call. */
 class TimedCall extends StepTimer implements ReplySink<unknown> {
-  protected readonly sink: ReplySink<unknown>;
+  private readonly sink: ReplySink<unknown>;
   private readonly slowCalls: SlowOperationSink;
   private readonly method: ClientMethod;
   private readonly request: unknown;
@@ -66,7 +65,7 @@ class TimedCall extends StepTimer implements ReplySink<unknown> {
     return this.sink.isAbandoned?.() === true;
   }
 
-  protected end(): void {
+  private end(): void {
     if (this.update() <= this.slowCalls.thresholdMs) return;
     const { method, request, context } = this;
     const { target } = callTraitsOf(method);
@@ -79,13 +78,5 @@ class TimedCall extends StepTimer implements ReplySink<unknown> {
       client: context.clientAddress,
       clientName: context.callerContext,
     });
-  }
-}
-
-/** A timed call whose endpoint also accepts an encoded response. */
-class TimedEncodedResponseCall extends TimedCall {
-  replyBytes(response: Uint8Array, stateId: number): void {
-    this.end();
-    this.sink.replyBytes!(response, stateId);
   }
 }

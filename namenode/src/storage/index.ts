@@ -22,7 +22,7 @@ export {
   openNameDirectories,
 } from './directories/name-directories.js';
 export { IntegrityHistoryFile, openIntegrityHistory, writeIntegrityHistory } from './integrity-history-file.js';
-export { callbackToPromise, type DurableStorePosition, JournalTrimmer } from './journal-trimmer.js';
+export { type DurableStorePosition, JournalTrimmer } from './journal-trimmer.js';
 export { localCheckpointIndex, removeLocalCheckpoints } from './local-checkpoint.js';
 export { openLocalState } from './local-state.js';
 export { RowPrefetchingLog } from './prefetching-log.js';

@@ -74,8 +74,3 @@ export class JournalTrimmer {
     this.compactBelow(storedIndex + 1);
   }
 }
-
-/** Turns a call that reports its end to a callback into a promise. */
-export function callbackToPromise(begin: (done: (error: Error | null) => void) => void): Promise<void> {
-  return new Promise((resolve, reject) => begin((error) => (error === null ? resolve() : reject(error))));
-}

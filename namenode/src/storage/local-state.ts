@@ -1,4 +1,5 @@
 import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
 import { namenodeOptions as options } from '@rfs/base/config';
 import { diskSpace } from '@rfs/base/disk';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
@@ -16,7 +17,6 @@ import {
 import type { StateMachine } from '../namespace/index.js';
 import { LMDB_FILE, openLmdbStore, type ReplaceableLmdbStore, warmUpPageCache } from '../store/index.js';
 import { Checkpointer } from './checkpointer.js';
-import { callbackToPromise } from './journal-trimmer.js';
 import { localCheckpointIndex, restoreLocalCheckpoint } from './local-checkpoint.js';
 import { RowPrefetchingLog } from './prefetching-log.js';
 import { lmdbRaftSnapshotStore } from './raft-snapshot-store.js';
@@ -103,7 +103,7 @@ async function openStore(directory: string, { config, env, directories, openMach
     flushBytes: FLUSH_BYTES,
     measureDisk: () => diskSpace(directories.first),
   });
-  const close = () => callbackToPromise((done) => store.close(done));
+  const close = () => promisify(store.close.bind(store))();
   try {
     const machine = openMachine(store);
     lifecycle.add('store', close);

@@ -1,11 +1,11 @@
 import { basename, dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { type RaftSnapshotStore, removedStateDirectoryName } from '../consensus/state-transfer/index.js';
 import type { NamenodeEnv } from '../environment/index.js';
 import { PreloadedNamespaceState, type StateMachine } from '../namespace/index.js';
 import { discardLmdbStore, LMDB_FILE, openLmdbStore, type ReplaceableLmdbStore } from '../store/index.js';
 import type { NameDirectories } from './directories/name-directories.js';
 import { forEachRedundantDirectory } from './directories/redundant-disk.js';
-import { callbackToPromise } from './journal-trimmer.js';
 import { readClosedStoreLogPosition } from './store-check.js';
 
 /** The LMDB store under the namespace, as the code that installs snapshots uses it. */
@@ -27,7 +27,7 @@ export function lmdbRaftSnapshotStore(
   return {
     fileName: LMDB_FILE,
     copy: (directory, done) => {
-      const copy = () => callbackToPromise((copied) => store.hotCopy(directory, copied));
+      const copy = () => promisify(store.hotCopy.bind(store))(directory);
       void directories.reserve.withRoom(store.space.fileBytes, copy).then(() => done(null), done);
     },
     checkRoom: (bytes) => directories.reserve.checkRoom(bytes),

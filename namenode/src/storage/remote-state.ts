@@ -1,3 +1,4 @@
+import { promisify } from 'node:util';
 import { type Config, namenodeOptions as options, remoteStoreWarning } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { fractionOfUsableMemory } from '@rfs/base/system';
@@ -14,7 +15,6 @@ import {
   VerifiedStore,
   WorkerStoreConnection,
 } from '../store/index.js';
-import { callbackToPromise } from './journal-trimmer.js';
 import { RowPrefetchingLog } from './prefetching-log.js';
 import { RemoteStoreApplier } from './remote-applier.js';
 import type { NamenodeState, NamenodeStateDeps } from './state.js';
@@ -77,7 +77,7 @@ export async function openRemoteState(deps: NamenodeStateDeps): Promise<Namenode
         ...limits,
         resident: [[STORE_DIGEST_KEY, DIGEST_RANGE_START_KEY], ...MEMORY_RESIDENT_KEY_RANGES],
       }),
-    (opened) => callbackToPromise((done) => opened.close(done)),
+    (opened) => promisify(opened.close.bind(opened))(),
   );
   const verified = new VerifiedStore(store);
   const onExchange = () => verified.restartScrub();

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { BlockManager } from '../blocks/index.js';
 import { BLOCK_MAP_FILE, encodeBlockMap, loadBlockMap } from '../datanodes/index.js';
 import type { NamenodeEnv } from '../environment/index.js';
-import { callbackToPromise } from './journal-trimmer.js';
 
 /** `rfs up` kills a namenode within a second, unless it asks for more time. A map of this size is worth that. */
 const LARGE_MAP_BLOCKS = 100_000;
@@ -78,7 +78,7 @@ export class SavedBlockMap {
         // After a timeout, a component that has not closed could still change the map.
         if (!lifecycle.extendTimeout()) throw new Error('rfs.close.timeout has expired');
         this.env.extendStop?.();
-        await callbackToPromise((done) => file.write(chunks, position, done));
+        await promisify(file.write.bind(file))(chunks, position);
         for (const { length } of chunks) position += length;
       }
     } finally {
@@ -88,7 +88,7 @@ export class SavedBlockMap {
 
   private remove(): Promise<void> {
     const { path, env } = this;
-    return callbackToPromise((done) => env.disk.remove(path, done)).catch((error: unknown) =>
+    return promisify(env.disk.remove.bind(env.disk))(path).catch((error: unknown) =>
       env.log.warn('the saved block map could not be removed', { path, error }),
     );
   }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { diskSpace } from '@rfs/base/disk';
 import { pause } from '@rfs/base/env';
 import { type Store, StoreCorruption } from '@rfs/base/store';
@@ -9,7 +10,6 @@ import { readLastAppliedPosition } from '../namespace/index.js';
 import { checkLmdbFile, LMDB_FILE, openLmdbStore } from '../store/index.js';
 import { directoryBytes, fsyncPath, removeDirectory } from './directories/copy.js';
 import { DAMAGED_FILES_DIRECTORY } from './directories/files.js';
-import { callbackToPromise } from './journal-trimmer.js';
 
 /**
  * The largest store that a start verifies completely, by the number of crashes that damage may have caused. After more
@@ -92,6 +92,6 @@ export async function withVerifiedStore<Result>(
   try {
     return read(store);
   } finally {
-    await callbackToPromise((done) => store.close(done));
+    await promisify(store.close.bind(store))();
   }
 }

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { StoreCorruption } from '@rfs/base/store';
 import { startThread } from '@rfs/base/threads';
 import type { OfflineCommandEnv } from '../environment/index.js';
 import { LMDB_FILE, type ReplaceableLmdbStore } from '../store/index.js';
 import { fsyncPath, removeDirectory } from './directories/copy.js';
 import { CHECKPOINT_STAGING_DIRECTORY } from './directories/files.js';
-import { callbackToPromise } from './journal-trimmer.js';
 import { readClosedStoreLogPosition } from './store-check.js';
 
 /** The methods of store-check-thread.ts. */
@@ -31,7 +31,7 @@ export async function withVerifiedCopy(
   const file = join(staging, LMDB_FILE);
   await removeDirectory(staging);
   try {
-    await callbackToPromise((done) => store.hotCopy(staging, done));
+    await promisify(store.hotCopy.bind(store))(staging);
     await fsyncPath(file);
     await verifyInThread(staging, stop);
     await keep(file, (await readClosedStoreLogPosition(env, staging, 0)).index);

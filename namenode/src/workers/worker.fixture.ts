@@ -1,8 +1,8 @@
-import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter, type Codec } from '@rfs/base/bytes';
 import { StoreCorruption } from '@rfs/base/store';
 import { RecordChannel, type RecordChannelDeps } from '@rfs/base/threads';
 import { protocols, RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
-import type { CallContext, ReplySink } from '@rfs/protocol/service';
+import { type CallContext, encodeResponse, type ReplySink } from '@rfs/protocol/service';
 import type { WorkerHub } from './hub.js';
 import type { WorkerLink } from './link.js';
 import type { WorkerMethod } from './records.js';
@@ -63,11 +63,12 @@ export class TestWorker {
       this.servedCount++;
       return this.reads.stateId;
     };
-    const replyBytes = (bytes: Uint8Array): void =>
-      sink.reply(codec.decode(new ByteReader(bytes), bytes.length), served());
     this.reads.call(method, request, Object.assign({ relayId }, context), {
-      reply: (response) => replyBytes(encodeToBytes(codec, response)),
-      replyBytes,
+      reply: (response) => {
+        const writer = new ByteWriter();
+        encodeResponse(writer, codec, response);
+        sink.reply(codec.decode(new ByteReader(writer.written()), writer.offset), served());
+      },
       fail: (refusal) => {
         if (refusal !== RELAY_TO_MAIN_THREAD) return sink.fail(refusal, served());
         this.connections.delete(relayId);

@@ -88,11 +88,6 @@ export interface ReplySink<Response> {
    */
   reply(response: Response, stateId?: number): void;
   /**
-   * Sends the response as the bytes of its message, read from a state at least as new as `stateId`. For endpoints that
-   * forward these bytes unchanged. Missing where the endpoint needs the message itself.
-   */
-  replyBytes?(response: Uint8Array, stateId: number): void;
-  /**
    * Refuses the call. The refusal may depend on the state, like a response: it was decided at a state at least as new
    * as `stateId`.
    */

@@ -1,4 +1,5 @@
 import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { directoryLockHolder, lockDirectory, makeDurableDirectory, removeMatchingFiles } from '@rfs/base/disk';
 import { isFailure, StartRefused } from '@rfs/base/failure';
@@ -6,7 +7,6 @@ import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Store } from '@rfs/base/store';
 import type { OfflineCommandEnv } from '@rfs/namenode/environment';
 import { openReadOnlyNamespace, readLastAppliedPosition } from '@rfs/namenode/namespace';
-import { callbackToPromise } from '@rfs/namenode/storage';
 import { createLmdbStore, openLmdbStore, removeLmdbStore } from '@rfs/namenode/store';
 import { authToLocalFrom } from '@rfs/protocol/kerberos';
 import { ImageReader } from '../apache/image/index.js';
@@ -112,7 +112,7 @@ export class PreparedStore {
     try {
       return await work(store);
     } finally {
-      await callbackToPromise((done) => store.close(done));
+      await promisify(store.close.bind(store))();
     }
   }
 

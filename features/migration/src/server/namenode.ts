@@ -1,7 +1,7 @@
+import { promisify } from 'node:util';
 import { isSecure } from '@rfs/base/config';
 import { FailureError } from '@rfs/base/failure';
 import type { FeatureStartContext, NamenodeFeature } from '@rfs/namenode/node';
-import { callbackToPromise } from '@rfs/namenode/storage';
 import { failure } from '@rfs/protocol/exceptions';
 import { trackCompressedReplicas } from './compressed-replicas.js';
 import { keepApacheFenced } from './fence.js';
@@ -35,7 +35,7 @@ function imagesOf({ env: { log }, machine, state }: FeatureStartContext): ImageE
     const obstacle = checkOneNameservice(machine);
     if (obstacle !== undefined) return failure('IOException', `${obstacle.text} Use "rfs meta export" or "rfs backup"`);
     try {
-      await callbackToPromise(state.whenDurable);
+      await promisify(state.whenDurable)();
       const image = await createImageOfLiveStore(state.location(), signal);
       log.info('a user requested an image', { user, txid: image.txid, bytes: image.sizeBytes });
       return image;

@@ -60,8 +60,7 @@ export class AuditLog {
     // The filesystem's own calls have no address.
     if (rule === 'NONE' || context.clientAddress === '') return sink;
     const shown = rule.shown === 'MOVED' ? this.shownAfterMove(request as Move) : undefined;
-    const Watched = sink.replyBytes === undefined ? WatchedCall : WatchedBytesCall;
-    return new Watched(this, rule, request, context, sink as ReplySink<unknown>, shown);
+    return new WatchedCall(this, rule, request, context, sink as ReplySink<unknown>, shown);
   }
 
   /** Writes one line. `shown` is the path whose owner and permissions it contains. */
@@ -120,7 +119,7 @@ interface Move {
 
 /** A call whose result is written to the audit log before the caller gets it. */
 class WatchedCall implements ReplySink<unknown> {
-  protected readonly sink: ReplySink<unknown>;
+  private readonly sink: ReplySink<unknown>;
   private readonly log: AuditLog;
   private readonly rule: AnyRule;
   private readonly request: unknown;
@@ -153,7 +152,8 @@ class WatchedCall implements ReplySink<unknown> {
     this.sink.fail(refusal, stateId);
   }
 
-  protected record(response: unknown): void {
+  /** The rules of the calls that can have an `EncodedResponse` do not inspect it. */
+  private record(response: unknown): void {
     const { rule, request } = this;
     if (rule.lines !== undefined) {
       for (const { allowed, source } of rule.lines(request, response)) {
@@ -185,13 +185,5 @@ class WatchedCall implements ReplySink<unknown> {
       default:
         return undefined;
     }
-  }
-}
-
-/** A watched call whose sink accepts encoded responses. The audit rules of such calls do not inspect the response. */
-class WatchedBytesCall extends WatchedCall {
-  replyBytes(response: Uint8Array, stateId: number): void {
-    this.record(response);
-    this.sink.replyBytes!(response, stateId);
   }
 }

@@ -1,10 +1,18 @@
-import { ByteReader, ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
+import { ByteWriter, type Codec } from '@rfs/base/bytes';
 import { type Failure, FailureError, isFailure, orThrow } from '@rfs/base/failure';
 import { ROOT_GROUP } from '@rfs/base/ids';
 import { RowMiss } from '@rfs/base/store';
-import { failure, hasSubcode, refusalError } from '@rfs/protocol/exceptions';
+import { failure, hasSubcode } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
-import { type CallContext, type ClientMethod, hasCallId, type RequestOf, type ResponseOf } from '@rfs/protocol/service';
+import {
+  type CallContext,
+  type ClientMethod,
+  decodeResponse,
+  EncodedResponse,
+  hasCallId,
+  type RequestOf,
+  type ResponseOf,
+} from '@rfs/protocol/service';
 import type { ServeCall } from '../../clients/index.js';
 import type { LocateRequestProto } from '../../generated/federation.js';
 import type { ForwardedCallProto } from '../../generated/forward.js';
@@ -46,8 +54,10 @@ export interface FederatedCallDeps {
   readonly listings: ScatterGatherContext['listings'];
 }
 
-/** A response, decoded or as bytes. The bytes are valid only until the task next waits. */
-export type CallResult = { readonly response: unknown } | { readonly bytes: Uint8Array };
+/** A message, or an `EncodedResponse`, whose bytes are valid only until the task next waits. */
+interface CallResult {
+  readonly response: unknown;
+}
 
 const writer = new ByteWriter(1024);
 
@@ -238,7 +248,6 @@ export class FederatedCall {
         yield* waitForCallback<CallResult | Failure>((done) =>
           this.local(method, request, context, {
             reply: (response) => done({ response }),
-            replyBytes: (bytes) => done({ bytes }),
             fail: done,
           }),
         ),
@@ -247,7 +256,7 @@ export class FederatedCall {
     counts.forwarded++;
     const nameservice = federation.table.nameservices[to] as Nameservice;
     const reply = yield* leaders.call(nameservice, 'forward', this.message(method, request, context), context.span);
-    if (!isFailure(reply)) return { bytes: reply.response };
+    if (!isFailure(reply)) return { response: new EncodedResponse(reply.response) };
     if (!isLeaderUnreachable(reply)) throw new FailureError(reply);
     const refusal = unreachableNameserviceRefusal(nameservice.name, reply);
     if (!isCallOutcomeUnknown(reply)) throw new FailureError(refusal);
@@ -267,17 +276,8 @@ export class FederatedCall {
 }
 
 /** Decodes the response if necessary. Throws IOException if its bytes are malformed. */
-export function decodeCallResult(response: CallResult, method: ClientMethod): unknown {
-  if ('response' in response) return response.response;
-  try {
-    return (protocols.client.methods[method].response as Codec<unknown>).decode(
-      new ByteReader(response.bytes),
-      response.bytes.length,
-    );
-  } catch (error) {
-    if (!(error instanceof MalformedBytes)) throw error;
-    throw refusalError('IOException', `Invalid response to ${method} from another nameservice: ${error.message}`);
-  }
+function decodeCallResult({ response }: CallResult, method: ClientMethod): unknown {
+  return orThrow(decodeResponse(method, response));
 }
 
 function ownerIn(plan: CallRoutingPlan, self: number): number {

@@ -4,19 +4,10 @@ import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from
 import { type CallRecorders, countAndAuditCall, createPathRedactingSink, type ServeCall } from '../../clients/index.js';
 import type { FederationState } from '../../namespace/index.js';
 import { callTraitsOf } from '../../routing/index.js';
-import { runTask, type Task } from '../../runtime/index.js';
-import {
-  type CallResult,
-  decodeCallResult,
-  FederatedCall,
-  type FederatedCallCounters,
-  type FederatedCallDeps,
-} from './federated-call.js';
+import { runTask } from '../../runtime/index.js';
+import { FederatedCall, type FederatedCallCounters, type FederatedCallDeps } from './federated-call.js';
 
-interface FederationRouterDeps extends FederatedCallDeps, CallRecorders {
-  /** The state id for responses that other nameservices have read. */
-  readonly stateId: () => number;
-}
+type FederationRouterDeps = FederatedCallDeps & CallRecorders;
 
 /** Sends each call to the nameservices that serve it, once a mount table exists. */
 export class FederationRouter {
@@ -38,7 +29,7 @@ export class FederationRouter {
 
   /** Accepts a call. What this nameservice serves of it goes to `local`. */
   admit(method: ClientMethod, request: unknown, given: CallContext, sink: ReplySink<unknown>, local: ServeCall): void {
-    const { machine, stateId } = this.deps;
+    const { machine } = this.deps;
     const federation = machine.federation as FederationState;
     // A state id is meaningless for another nameservice or a moved subtree. A read without a state id is linearizable.
     const context = given.stateId === NO_STATE_ID ? given : { ...given, stateId: NO_STATE_ID };
@@ -52,22 +43,15 @@ export class FederationRouter {
       return;
     }
     const call = new FederatedCall(this.deps, local, method, request, context);
-    runTask(responseFor(call, method, sink), (response) => {
+    runTask(call.respond(), (response) => {
       const client = call.isGathered
         ? countAndAuditCall(this.deps, method, audit, request as object, context, sink)
         : sink;
       // The coordinator gets real paths in place of inode paths.
       if (isFailure(response)) createPathRedactingSink(client, request, context.user).fail(response);
-      else if ('bytes' in response) client.replyBytes?.(response.bytes, stateId());
       else client.reply(response.response);
     });
   }
-}
-
-/** Runs the call, and returns its response in a form that the sink accepts. */
-function* responseFor(call: FederatedCall, method: ClientMethod, sink: ReplySink<never>): Task<CallResult> {
-  const response = yield* call.respond();
-  return sink.replyBytes === undefined ? { response: decodeCallResult(response, method) } : response;
 }
 
 function notAdded(name: string) {

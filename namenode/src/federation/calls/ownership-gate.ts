@@ -101,7 +101,6 @@ export class NameserviceOwnershipGate {
       wasLost = isLostNow();
     };
     const changes = isMutatingRoute(callTraitsOf(method).route);
-    const { replyBytes } = sink;
     const checked: ReplySink<unknown> = {
       reply: (response, stateId) => {
         if (changes && changesShared(federation, plan, method)) {
@@ -109,10 +108,6 @@ export class NameserviceOwnershipGate {
         } else if (!changes && isLost()) sink.fail(WRONG_NAMESERVICE_REFUSAL);
         else sink.reply(response, stateId);
       },
-      ...(replyBytes && {
-        replyBytes: (bytes, stateId) =>
-          isLost() ? sink.fail(WRONG_NAMESERVICE_REFUSAL) : replyBytes.call(sink, bytes, stateId),
-      }),
       fail: (refusal, stateId) =>
         sink.fail(!isLeaderUnreachable(refusal) && isLost() ? WRONG_NAMESERVICE_REFUSAL : refusal, stateId),
     };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import type { CallContext, ReplySink } from '@rfs/protocol/service';
+import { type CallContext, EncodedResponse, type ReplySink } from '@rfs/protocol/service';
 import { NameserviceOwnershipGate, Refreshed } from '../../federation/index.js';
 import { MoveState } from '../../generated/mounts.js';
 import { RETRY_CACHE_EXPIRY_MS, WRONG_NAMESERVICE_REFUSAL } from '../../namespace/index.js';
@@ -72,12 +72,12 @@ test('a read that ends after its directory has moved away is refused, in whichev
       'getListing',
       request,
       { retryCount: 0 } as CallContext,
-      { reply: take, replyBytes: take, fail: take },
+      { reply: take, fail: take },
       (...[, , , sink]) => handlers.push(sink),
     );
   federation.move('/near', 'ns2');
   handlers[0]?.reply({});
-  handlers[1]?.replyBytes?.(new Uint8Array(0), 0);
+  handlers[1]?.reply(new EncodedResponse(new Uint8Array(0)));
   assert.deepEqual(responses, [WRONG_NAMESERVICE_REFUSAL, WRONG_NAMESERVICE_REFUSAL]);
 });
 

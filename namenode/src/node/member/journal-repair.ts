@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import { pause } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
@@ -11,7 +12,6 @@ import type { NamenodeEnv } from '../../environment/index.js';
 import { type NodeConfig, nodeConfigOf } from '../../environment/index.js';
 import type { DescribeGroupResponseProto, JournalContinuationProto } from '../../generated/raft.js';
 import {
-  callbackToPromise,
   IntegrityHistoryFile,
   JOURNAL_DIRECTORY_NAME,
   lockNameDirectories,
@@ -106,7 +106,7 @@ async function continueJournal(
     index: offer.index,
   });
   const options = { disk, directory, random: random.fork('continuation') };
-  await callbackToPromise((done) => continueJournalAfter(options, remains, offer, done));
+  await promisify(continueJournalAfter)(options, remains, offer);
   return true;
 }
 

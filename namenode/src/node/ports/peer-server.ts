@@ -1,10 +1,10 @@
+import { promisify } from 'node:util';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { ProtocolTable, type RpcServerOptions, rpcLimitsFrom } from '@rfs/protocol/rpc';
 import { addMemberProtocols, addRaftSnapshotProtocol } from '../../consensus/peers/index.js';
 import type { NamenodeEnv } from '../../environment/index.js';
 import { memberPortAddress } from '../../environment/index.js';
-import { callbackToPromise } from '../../storage/index.js';
 import type { RaftMember } from '../member/group.js';
 import { openRpcPort } from './rpc-port.js';
 
@@ -60,7 +60,7 @@ export async function openPeerServer(
         });
         return open(0);
       }),
-    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
+    (opened) => promisify(opened.close.bind(opened))(),
   );
   return server.port;
 }

@@ -1,3 +1,4 @@
+import { promisify } from 'node:util';
 import type { Config } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { failure } from '@rfs/protocol/exceptions';
@@ -16,7 +17,6 @@ import {
 } from '../../endpoints/index.js';
 import type { NamenodeEnv } from '../../environment/index.js';
 import { rpcAddress } from '../../environment/index.js';
-import { callbackToPromise } from '../../storage/index.js';
 import type { NamenodeCore } from '../core.js';
 import type { NamenodeServices } from '../services/open-services.js';
 import { createReconfiguration } from '../services/reconfiguration.js';
@@ -92,7 +92,7 @@ export async function openRpcServer(
         onCall: nodeMetrics.onCall,
         tracer,
       }),
-    (opened) => callbackToPromise((done) => opened.close(() => done(null))),
+    (opened) => promisify(opened.close.bind(opened))(),
   );
   workers?.serve(server);
   nodeMetrics.watch({

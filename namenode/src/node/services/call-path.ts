@@ -1,6 +1,6 @@
 // The path of a ClientProtocol call, from an endpoint to its handler. The endpoint has already authenticated the caller.
 import { Step } from '@rfs/base/slow-operations';
-import type { ClientService } from '@rfs/protocol/service';
+import { type ClientService, decodingSink } from '@rfs/protocol/service';
 import {
   bindCallHandlers,
   ClientCallDispatcher,
@@ -31,13 +31,13 @@ interface CallPathDeps
 
 /** The entry points of calls. */
 export class CallPath {
-  /** For the RPC port, whose clients may send a call to several namenodes at once. */
+  /** For the RPC port, whose clients may send a call to several namenodes at once. A sink may get an `EncodedResponse`. */
   readonly rpc: ClientService;
   /** For WebHDFS, the HTTP API and background jobs. */
   readonly queued: ClientService;
   /** For the few calls of this namenode that must not wait behind those of users. */
   readonly unqueued: ClientService;
-  /** For the calls that another namenode has received, and has sent to this leader. */
+  /** For the calls that another namenode has received, and has sent to this leader. A sink may get an `EncodedResponse`. */
   readonly forwarded: ServeCall;
 
   constructor(deps: CallPathDeps) {
@@ -54,10 +54,15 @@ export class CallPath {
     const inNameservice = [memberRouting, costAccounting, ownershipCheck, errorRewriting, auditing];
     const inFederation = [sizeCheck, nameserviceRouting, ...inNameservice];
     this.rpc = service(link(timing, fairQueueing, hedgeDetection, ...inFederation));
-    this.queued = service(link(timing, fairQueueing, ...inFederation));
-    this.unqueued = service(link(...inFederation));
+    this.queued = service(link(decoding, timing, fairQueueing, ...inFederation));
+    this.unqueued = service(link(decoding, ...inFederation));
     this.forwarded = link(timing, hedgeDetection, fairQueueing, ...inNameservice);
   }
+}
+
+/** Decodes an `EncodedResponse` for a caller in this process. */
+function decoding(_deps: CallPathDeps, next: ServeCall): ServeCall {
+  return (method, request, context, sink) => next(method, request, context, decodingSink(method, sink));
 }
 
 /** Measures where the time of a call goes, and reports a slow one. */

@@ -437,7 +437,7 @@ export function createFederationLayer(
   { proposer, scheduler, scans }: Pick<RuntimeLayer, 'proposer' | 'scheduler' | 'scans'>,
   { checkStartup }: Pick<ClientLayer, 'checkStartup'>,
   { activity }: Pick<AdminLayer, 'activity'>,
-  { forwarded, router }: Pick<RoutingLayer, 'forwarded' | 'router'>,
+  { forwarded }: Pick<RoutingLayer, 'forwarded'>,
 ): FederationLayer {
   const { machine, blocks, group, clock, random, logger, config, callers, audit, clusterId, links, refresh, control } =
     deps;
@@ -465,7 +465,6 @@ export function createFederationLayer(
     balancerBlocks: new BalancerBlocksService({ machine, blocks, scheduler, clock, checkStartup }),
     topCalls: activity.calls,
     callCount: () => activity.calls.total,
-    stateId: () => router.stateId,
   });
 }
 

@@ -5,7 +5,7 @@ import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, MAX_HTTP_HEAD_BYTES, type ReplySink } from '@rfs/protocol/service';
 import type { ServeCall } from '../../clients/index.js';
 import { DecayScheduler } from './decay-scheduler.js';
-import { QueuedCall, QueuedEncodedResponseCall } from './queued-call.js';
+import { QueuedCall } from './queued-call.js';
 import type { CallQueueSettings } from './settings.js';
 import { isThrottleAdminCall } from './throttles.js';
 import type { CallQueueUserAccount as AccountOf } from './user-account.js';
@@ -133,8 +133,7 @@ export class FairCallQueue {
     if (account.throttle !== undefined && isThrottleAdminCall(method, request) && this.deps.isSuperuser(account.user)) {
       return proceed(method, request, context, sink);
     }
-    const Kind = sink.replyBytes === undefined ? QueuedCall : QueuedEncodedResponseCall;
-    const call = new Kind(account, method, request as object, context, sink, proceed, this.onResponse);
+    const call = new QueuedCall(account, method, request as object, context, sink, proceed, this.onResponse);
     const isFree = this.ready.size === 0 && this.iterationMs < this.limits.sliceMs;
     if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call);
     else if (this.hasRoomFor(account)) this.enqueue(call);

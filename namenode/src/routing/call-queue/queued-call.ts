@@ -55,16 +55,8 @@ export class QueuedCall implements ReplySink<unknown> {
     this.sink.fail(refusal, stateId);
   }
 
-  protected end(): void {
+  private end(): void {
     this.hasResponse = true;
     this.onResponse(this);
-  }
-}
-
-/** A queued call whose endpoint also accepts an encoded response. */
-export class QueuedEncodedResponseCall extends QueuedCall {
-  replyBytes(response: Uint8Array, stateId: number): void {
-    this.end();
-    this.sink.replyBytes?.(response, stateId);
   }
 }

@@ -117,7 +117,7 @@ export class HedgedCallDeduplicator {
         else if (refusal.code === DUPLICATE.code) this.succeeded(key, { callId, receiver: UNKNOWN_NAMENODE }, receiver);
         if (--running.count === 0) this.startWaiting(slot, running);
       };
-      proceed(method, request, context, new (sink.replyBytes ? WatchedBytesSink : WatchedSink)(sink, duplicate, ended));
+      proceed(method, request, context, new WatchedSink(sink, duplicate, ended));
     };
     // No call overtakes the waiting calls, because they occupy the connection that all users of their namenode share.
     if (running.receiver === receiver && !running.waiting?.length) start();
@@ -162,8 +162,8 @@ export class HedgedCallDeduplicator {
 
 /** Forwards a response, and then notifies `ended`. */
 class WatchedSink implements ReplySink<unknown> {
-  protected readonly sink: ReplySink<unknown>;
-  protected readonly ended: (refusal: Failure | undefined) => void;
+  private readonly sink: ReplySink<unknown>;
+  private readonly ended: (refusal: Failure | undefined) => void;
   private readonly duplicate: Failure;
 
   constructor(sink: ReplySink<unknown>, duplicate: Failure, ended: WatchedSink['ended']) {
@@ -180,12 +180,5 @@ class WatchedSink implements ReplySink<unknown> {
   fail(refusal: Failure, stateId?: number): void {
     this.sink.fail(refusal.code === DUPLICATE.code ? this.duplicate : refusal, stateId);
     this.ended(refusal);
-  }
-}
-
-class WatchedBytesSink extends WatchedSink {
-  replyBytes(response: Uint8Array, stateId: number): void {
-    this.sink.replyBytes!(response, stateId);
-    this.ended(undefined);
   }
 }

@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { StoreCorruption } from '@rfs/base/store';
 import { bootId } from '@rfs/base/system';
@@ -22,7 +23,6 @@ import {
 import type { OfflineCommandEnv } from '../../environment/index.js';
 import { LMDB_FILE } from '../../store/index.js';
 import { IntegrityHistoryFile } from '../integrity-history-file.js';
-import { callbackToPromise } from '../journal-trimmer.js';
 import { localCheckpointIndex } from '../local-checkpoint.js';
 import { openStateDirectory } from '../state-directory.js';
 import { readClosedStoreLogPosition, startupStoreCheckBytes } from '../store-check.js';
@@ -175,8 +175,8 @@ async function copyStore(
   await replaceDirectory(join(from, name), [LMDB_FILE], join(to, name));
   if (installed === undefined) removeInstalledSnapshotRecord(disk, to);
   else {
-    await callbackToPromise((done) => prepareInstalledSnapshotRecord(disk, to, installed, done));
-    await callbackToPromise((done) => commitInstalledSnapshotRecord(disk, to, done));
+    await promisify(prepareInstalledSnapshotRecord)(disk, to, installed);
+    await promisify(commitInstalledSnapshotRecord)(disk, to);
   }
 }
 

@@ -6,6 +6,7 @@ import { findFreePort } from '@rfs/base/network';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { failure, parseRetriableCause, wrapAsRetriable } from '../../exceptions/index.js';
 import { HAServiceStateProto } from '../../messages/index.js';
+import { EncodedResponse } from '../../service/index.js';
 import {
   callAsync,
   ProtocolTable,
@@ -136,7 +137,10 @@ test('a client does not record a state id from a redirect, or from a response th
 });
 
 test("a server can forward another server's response with its state id", async () => {
-  const server = await serve({ getPreferredBlockSize: (call) => call.replyBytes(Buffer.from([8, 42]), 99) }, () => 1);
+  const server = await serve(
+    { getPreferredBlockSize: (call) => call.reply(new EncodedResponse(Buffer.from([8, 42])), 99) },
+    () => 1,
+  );
   const identity = new RpcClientIdentity(seededRandom(1));
   const client = await connect(server.port, { identity });
   assert.deepEqual(await callAsync(client, protocols.client, 'getPreferredBlockSize', { filename: '/' }), {

@@ -4,7 +4,7 @@ import { Failure } from '@rfs/base/failure';
 import type { StepTimer } from '@rfs/base/slow-operations';
 import type { Span } from '@rfs/base/tracing';
 import type { Qop } from '../../sasl/index.js';
-import type { AuthMethod, CallContext, Identity, ReplySink } from '../../service/index.js';
+import type { AuthMethod, CallContext, EncodedResponse, Identity, ReplySink } from '../../service/index.js';
 import type { ServicePolicy } from '../../users/index.js';
 
 /** A method that a server implements. */
@@ -33,7 +33,6 @@ export interface CallConnection {
   readonly relayId: number;
   relay(call: RpcCall<unknown>): void;
   sendReply(call: RpcCall<unknown>, response: unknown, stateId?: number): void;
-  sendReplyBytes(call: RpcCall<unknown>, response: Uint8Array, stateId: number): void;
   sendFailure(call: RpcCall<unknown>, failure: Failure, stateId?: number): void;
   finished(call: RpcCall<unknown>): void;
   holdWhileUnread(resume: () => void): boolean;
@@ -127,17 +126,10 @@ export class RpcCall<Response> implements CallContext, ReplySink<Response> {
    * Sends the response. It was read from a state at least as new as `stateId`, which is by default the server's own
    * state id.
    */
-  reply(response: Response, stateId?: number): void {
+  reply(response: Response | EncodedResponse, stateId?: number): void {
     this.finish();
     this.onSuccess?.();
     this.connection.sendReply(this as RpcCall<unknown>, response, stateId);
-  }
-
-  /** Sends a response that another server gave, as the bytes of the response message. */
-  replyBytes(response: Uint8Array, stateId: number): void {
-    this.finish();
-    this.onSuccess?.();
-    this.connection.sendReplyBytes(this as RpcCall<unknown>, response, stateId);
   }
 
   fail(failure: Failure, stateId?: number): void {

@@ -3,7 +3,7 @@ import type { Failure } from '@rfs/base/failure';
 import type { Span, TraceParent } from '@rfs/base/tracing';
 import { failure, javaClassOf } from '../../exceptions/index.js';
 import { RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode } from '../../messages/index.js';
-import type { Identity } from '../../service/index.js';
+import { encodeResponse, type Identity } from '../../service/index.js';
 import { NO_CLIENT_ID } from '../constants.js';
 import { type RequestHeaderView, type ResponseError, toRpcErrorCode, writeResponseHeader } from '../headers.js';
 import { DEFAULT_REQUEST_BYTES } from '../protocol.js';
@@ -169,7 +169,7 @@ export class CallDispatcher implements CallConnection {
     writeResponseHeader(writer, call.callId, call.clientId, call.retryCount, stateId, null);
     const body = writer.beginDelimited();
     try {
-      call.method.response.encode(writer, response);
+      encodeResponse(writer, call.method.response, response);
     } catch (error) {
       writer.offset = start;
       call.failed = true;
@@ -177,17 +177,6 @@ export class CallDispatcher implements CallConnection {
       return;
     }
     writer.endDelimited(body);
-    this.endFrame(writer, start);
-  }
-
-  sendReplyBytes(call: RpcCall<unknown>, response: Uint8Array, stateId: number): void {
-    this.finished(call);
-    const writer = this.transport.beginResponse();
-    if (writer === null) return;
-    const start = writer.offset;
-    writer.uint32(0);
-    writeResponseHeader(writer, call.callId, call.clientId, call.retryCount, stateId, null);
-    writer.delimited(response);
     this.endFrame(writer, start);
   }
 

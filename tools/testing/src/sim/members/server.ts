@@ -1,4 +1,4 @@
-import { ByteReader, type Codec, encodeToBytes } from '@rfs/base/bytes';
+import { ByteWriter, type Codec } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
@@ -14,7 +14,14 @@ import type { ReplicatedLog } from '@rfs/namenode/runtime';
 import { failure, type HdfsFailure } from '@rfs/protocol/exceptions';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { ClusterSecret, protocols } from '@rfs/protocol/rpc';
-import { type CallContext, type ClientMethod, NO_STATE_ID, type ReplySink } from '@rfs/protocol/service';
+import {
+  type CallContext,
+  type ClientMethod,
+  decodingSink,
+  encodeResponse,
+  NO_STATE_ID,
+  type ReplySink,
+} from '@rfs/protocol/service';
 import { GroupMapping } from '@rfs/protocol/users';
 import { checkRacksAtDeletion } from '../checkers/rack-checker.js';
 import { SIM_SUPERUSER, USER_GROUP_MAPPING } from '../clients/calls.js';
@@ -182,15 +189,14 @@ export class SimNamenodeProcess implements SimNamenodeServices {
     const reply = (response: unknown, stateId: number): void =>
       world.reply(member, call.client, { attempt: call.attempt, response, stateId: arrived ?? stateId });
     const { method, request } = call;
-    const codec = codecOf(method);
     const sink: ReplySink<unknown> = {
       reply: (response, stateId) => reply(response, stateId ?? machine.appliedIndex),
-      replyBytes: (response, stateId) => reply(codec.decode(new ByteReader(response), response.length), stateId),
       fail: (refusal, stateId) =>
         reply(ELSEWHERE.includes(refusal.code) ? undefined : refusal, stateId ?? machine.appliedIndex),
     };
     const context = contextOf(call);
-    const serve = (): void => this.services.calls.rpc.call(method, request as never, context, sink);
+    const serve = (): void =>
+      this.services.calls.rpc.call(method, request as never, context, decodingSink(method, sink));
     if (this.workers === undefined) serve();
     else this.workers.call(method, request, context, sink, serve);
   }
@@ -205,8 +211,11 @@ export class SimNamenodeProcess implements SimNamenodeServices {
     const { machine } = this;
     const codec = codecOf(method);
     const sink: ReplySink<unknown> = {
-      reply: (response, stateId) => done(encodeToBytes(codec, response), stateId ?? machine.appliedIndex),
-      replyBytes: (response, stateId) => done(response, stateId),
+      reply: (response, stateId) => {
+        const writer = new ByteWriter();
+        encodeResponse(writer, codec, response);
+        done(writer.written(), stateId ?? machine.appliedIndex);
+      },
       fail: (refusal: Failure, stateId) => done(refusal as HdfsFailure, stateId ?? machine.appliedIndex),
     };
     const receivingNamenode = receivingNamenodeId(from, undefined);
