@@ -26,6 +26,8 @@ const APACHE_TUNING: Settings = {
   // The usual rule is 20 times the natural logarithm of the number of datanodes.
   'dfs.namenode.handler.count': '92',
   'ipc.server.read.threadpool.size': '4',
+  // HDFS-17366: the namespace and the blocks have separate locks.
+  'dfs.namenode.lock.model.provider.class': 'org.apache.hadoop.hdfs.server.namenode.fgl.FineGrainedFSNamesystemLock',
   'dfs.namenode.fslock.fair': 'false',
   'dfs.namenode.audit.log.async': 'true',
   'dfs.namenode.datanode.registration.ip-hostname-check': 'false',
