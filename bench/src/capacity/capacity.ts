@@ -163,13 +163,13 @@ async function measureRow(subjects: readonly CapacitySubject[], row: CapacityRow
   );
   const command = `${load} ${options.seconds} ${clients} ${users}`;
   for (const subject of subjects) await warmUp(subject, row, options.seconds);
-  for (let count = 0; count < options.rounds; count++) {
-    for (const subject of subjects) {
-      const round = await measureRound(subject, command);
-      for (const [title, figureOf] of Object.entries(FIGURES)) {
-        const figure = figureOf(round, subject);
-        if (figure !== undefined) table.record(title, subject.name, [figure]);
-      }
+  const rounds: [CapacityRound, CapacitySubject][] = [];
+  for (let count = 0; count < options.rounds; count++)
+    for (const subject of subjects) rounds.push([await measureRound(subject, command), subject]);
+  for (const [title, figureOf] of Object.entries(FIGURES)) {
+    for (const [round, subject] of rounds) {
+      const figure = figureOf(round, subject);
+      if (figure !== undefined) table.record(title, subject.name, [figure]);
     }
   }
   const tables = [table.toMarkdown()];
