@@ -1,6 +1,16 @@
 // Decides where a call is served: locally, locally after waiting for a state id, or at the leader.
 
 export { type CallQueueSettings, type CallQueueUsage, FairCallQueue, readUserRateLimits } from './call-queue/index.js';
+export {
+  type CallStageName,
+  type CallStages,
+  COMMON_STAGES,
+  type CommonStageDeps,
+  FEDERATION_STAGES,
+  linkStages,
+  NAMESERVICE_STAGES,
+  RPC_STAGES,
+} from './call-stages.js';
 export { adminCalls, allCallDeclarations, callTraitsOf, isMutatingRoute, type ScatterGatherMethod } from './calls.js';
 export { forwardedCallMessage, forwardProtocol } from './forward-protocol.js';
 export { ForwardedCallHandler } from './forwarded-calls.js';
@@ -15,4 +25,3 @@ export {
   routingLimits,
 } from './router.js';
 export { RpcForwarder, type RpcForwarderDeps } from './rpc-forwarder.js';
-export { timeCalls } from './timed-call.js';

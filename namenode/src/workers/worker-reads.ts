@@ -24,7 +24,15 @@ import {
   type ServeCall,
 } from '../clients/index.js';
 import { Caller } from '../namespace/index.js';
-import { type CallQueueSettings, FairCallQueue, timeCalls } from '../routing/index.js';
+import {
+  type CallQueueSettings,
+  type CallStages,
+  COMMON_STAGES,
+  type CommonStageDeps,
+  FairCallQueue,
+  linkStages,
+  RPC_STAGES,
+} from '../routing/index.js';
 import {
   type CallerFacts,
   GRANT_STEPS,
@@ -74,6 +82,8 @@ interface PendingRead {
   readonly context: CallContext;
   readonly sink: ReplySink<unknown>;
   readonly query: LocationQuery;
+  /** The stages after the grant. */
+  readonly next: ServeCall;
 }
 
 type Declaration = Required<CallDeclaration<ClientMethod, FrequentReadDeps>>;
@@ -86,6 +96,34 @@ const DECLARATIONS = new Map(Object.entries(frequentReadCalls)) as ReadonlyMap<s
 const DISCARD: ReplySink<unknown> = { reply: () => undefined, fail: () => undefined };
 const runAtOnce = (step: () => void): void => step();
 
+interface WorkerStageDeps extends CommonStageDeps {
+  readonly audit: AuditLog | undefined;
+  readonly requestGrant: (next: ServeCall) => ServeCall;
+}
+
+const skip = (_deps: WorkerStageDeps, next: ServeCall): ServeCall => next;
+const STAGES: CallStages<WorkerStageDeps> = {
+  ...COMMON_STAGES,
+  // A read may run any number of times.
+  hedgeDetection: skip,
+  // Even a refusal needs a grant, so the main thread sends it.
+  sizeCheck: (_deps, next) => (method, request, context, sink) => {
+    if (checkRequestSize(method, request as object) === undefined) next(method, request, context, sink);
+    else sink.fail(RELAY_TO_MAIN_THREAD);
+  },
+  // In a federation, all calls are relayed.
+  nameserviceRouting: skip,
+  ownershipCheck: skip,
+  memberRouting: ({ requestGrant }, next) => requestGrant(next),
+  errorRewriting: (_deps, next) => (method, request, context, sink) =>
+    next(method, request, context, createPathRedactingSink(sink, request, context.user)),
+  auditing: ({ audit }, next) => {
+    if (audit === undefined) return next;
+    return (method, request, context, sink) =>
+      next(method, request, context, audit.watch(DECLARATIONS.get(method)!.audit as never, request, context, sink));
+  },
+};
+
 /**
  * The call path of a worker thread. A read waits in the worker's own fair queue, and then for the main thread's grant
  * (`WorkerLink`). If it needs locations, its handler runs once before that, only to learn the blocks. Whatever is unusual
@@ -95,12 +133,10 @@ export class WorkerReads {
   private readonly deps: WorkerReadsDeps;
   private readonly namespace: WorkerNamespace;
   private readonly queue: FairCallQueue;
-  private readonly audit: AuditLog | undefined;
   private readonly recorder = new QueryRecorder();
   private readonly granted = new GrantedReplicas();
   private readonly firstRun: Run;
   private readonly finalRun: Run;
-  private readonly serveMetered: ServeCall;
   private readonly admit: ServeCall;
   /** The callers of the latest grants, by user. */
   private readonly callers = new Map<string, Caller>();
@@ -118,12 +154,16 @@ export class WorkerReads {
     this.namespace = machine;
     const isSuperuser = (user: string): boolean => this.callers.get(user)?.superuserByRight === true;
     this.queue = new FairCallQueue({ clock, defer, logger, isSuperuser }, deps.callQueue);
-    this.serveMetered = this.queue.metered(this.serve);
-    this.admit = timeCalls(clock, deps.slowCalls, (method, request, context, sink) =>
-      this.queue.admit(method, request, context, sink, this.requestGrant),
-    );
     const write = (line: string): void => channel.send(WorkerRecord.AUDIT_LINE).string(line);
-    this.audit = deps.audit && new AuditLog({ machine, clock, write }, deps.audit);
+    const stageDeps: WorkerStageDeps = {
+      clock,
+      slowCalls: deps.slowCalls,
+      routing: { callQueue: this.queue },
+      audit: deps.audit && new AuditLog({ machine, clock, write }, deps.audit),
+      requestGrant: (next) => (method, request, context, sink) =>
+        this.requestGrant({ method, request, context, sink, query: emptyLocationQuery(), next }),
+    };
+    this.admit = linkStages(STAGES, stageDeps, RPC_STAGES, this.serve);
 
     const listingCache = new ListingCache();
     const runWith = (
@@ -205,29 +245,27 @@ export class WorkerReads {
     this.namespace.close();
   }
 
-  private readonly requestGrant: ServeCall = (method, request, context, sink) => {
-    const query = emptyLocationQuery();
+  private requestGrant(read: PendingRead): void {
+    const { method, request, context, sink, query } = read;
     // A user's first read has no caller yet. If it needs locations, it is relayed after its grant.
     const caller = this.callers.get(context.user);
-    let isUsual = checkRequestSize(method, request as object) === undefined;
-    if (isUsual && caller !== undefined && DECLARATIONS.get(method)!.onWorkers.needsLocations(request as never)) {
+    if (caller !== undefined && DECLARATIONS.get(method)!.onWorkers.needsLocations(request as never)) {
       this.recorder.query = query;
-      isUsual = this.run(this.firstRun, method, request, context, caller, DISCARD);
-    }
-    if (!isUsual) {
-      sink.fail(RELAY_TO_MAIN_THREAD);
-      return;
+      if (!this.run(this.firstRun, method, request, context, caller, DISCARD)) {
+        sink.fail(RELAY_TO_MAIN_THREAD);
+        return;
+      }
     }
     context.timer?.enter(Step.mainThread);
     const ticket = ++this.lastTicket;
-    this.pending.set(ticket, { method, request, context, sink, query });
+    this.pending.set(ticket, read);
     const writer = this.deps.channel.send(WorkerRecord.READ);
     writer.varint64(ticket);
     writer.varint64((context as WorkerCallContext).relayId);
     writer.uint8(WORKER_METHODS.indexOf(method as WorkerMethod));
     writer.zigzag64(context.stateId);
     writeLocationQuery(writer, query);
-  };
+  }
 
   private takePending(reader: ByteReader): PendingRead {
     const ticket = reader.varint64();
@@ -243,7 +281,7 @@ export class WorkerReads {
   }
 
   private onGrant(reader: ByteReader): void {
-    const { method, request, context, sink, query } = this.takePending(reader);
+    const { method, request, context, sink, query, next } = this.takePending(reader);
     this.granted.use(
       query,
       query.blocks.map(() => readBlockReplicas(reader)),
@@ -251,14 +289,11 @@ export class WorkerReads {
     // Thousands of grants can arrive at once. The main thread limits the time and the memory for those that do not fit here.
     const relay = (): void => sink.fail(RELAY_TO_MAIN_THREAD);
     if (this.queue.isOverrun || context.isGone?.() === true) relay();
-    else if ((context as WorkerCallContext).holdWhileUnread?.(relay) !== true)
-      this.serveMetered(method, request, context, sink);
+    else if ((context as WorkerCallContext).holdWhileUnread?.(relay) !== true) next(method, request, context, sink);
   }
 
   private readonly serve: ServeCall = (method, request, context, sink) => {
-    const redacted = createPathRedactingSink(sink, request, context.user);
-    const audited = this.audit?.watch(DECLARATIONS.get(method)!.audit as never, request, context, redacted) ?? redacted;
-    if (this.run(this.finalRun, method, request, context, this.callers.get(context.user) as Caller, audited))
+    if (this.run(this.finalRun, method, request, context, this.callers.get(context.user) as Caller, sink))
       this.sample(method, request as { readonly src?: string }, context);
     else sink.fail(RELAY_TO_MAIN_THREAD);
   };

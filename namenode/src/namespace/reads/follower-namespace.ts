@@ -6,36 +6,32 @@ import { entryNameInRowKey, idInRowKey, MetaRowId, TablePrefix } from '../rows/k
 import type { InodeTree } from '../tree/tree.js';
 import { openReadOnlyNamespace, type ReadOnlyNamespace } from './read-only-namespace.js';
 
-/** The tables whose changes a follower does not get. Reading one of them is a RowMiss. */
-const OMITTED_TABLES = tableSet(
-  TablePrefix.KNOWN_STORAGES,
-  TablePrefix.OPEN_FILES,
-  TablePrefix.DETACHED,
-  TablePrefix.RETRY,
-  TablePrefix.FEED,
-  TablePrefix.DELETIONS,
-  TablePrefix.DELETIONS_BY_PARENT,
-  TablePrefix.VERSIONS_BY_SNAPSHOT,
-  TablePrefix.SNAPSHOT_XATTR_BYTES,
-  TablePrefix.TOKENS,
-  TablePrefix.TOKENS_BY_EXPIRY,
-  TablePrefix.TOKEN_OWNERS,
-);
 /**
- * The tables of which the tree keeps nothing in memory. It does load STORAGES, but only rows of OPEN_FILES refer to
- * them.
+ * The tables that reads need, and of which the tree keeps nothing in memory. It does load STORAGES, but only rows of
+ * OPEN_FILES refer to them.
  */
-const UNCACHED_TABLES = tableSet(
+const UNCACHED_TABLES = [
   TablePrefix.STORAGES,
   TablePrefix.INODES,
   TablePrefix.BLOCKS,
   TablePrefix.XATTRS,
   TablePrefix.VERSIONS,
-  TablePrefix.MOVED,
-  TablePrefix.SNAPSHOT_BLOCKS,
-  TablePrefix.QUOTA_OWNERS,
   TablePrefix.ENCRYPTION_ZONES,
-);
+];
+/** The tables that reads need, and that the tree caches. */
+const CACHED_TABLES = [
+  TablePrefix.META,
+  TablePrefix.NAMES,
+  TablePrefix.ENTRIES,
+  TablePrefix.ACLS,
+  TablePrefix.SNAPSHOTS,
+  TablePrefix.SNAPSHOTTABLE,
+  TablePrefix.ACCESS_POLICIES,
+  TablePrefix.EC_POLICIES,
+];
+const IS_UNCACHED = tableSet(...UNCACHED_TABLES);
+/** A follower gets no changes of any other table. Reading one is a RowMiss, so a new table is safe. */
+const IS_FOLLOWED = tableSet(...UNCACHED_TABLES, ...CACHED_TABLES);
 
 /** PERF: one object serves for all misses, because capturing a stack takes longer than a read. */
 const OMITTED_ROW = new RowMiss();
@@ -48,13 +44,12 @@ function tableSet(...tables: number[]): Uint8Array {
 
 /** True if a `FollowerNamespace` must learn of each change of this row. */
 export function isRowForFollowers(key: Uint8Array): boolean {
-  return OMITTED_TABLES[key[0] as number] === 0;
+  return IS_FOLLOWED[key[0] as number] === 1;
 }
 
 /**
  * A read-only namespace over rows that change without the commands being applied here. It keeps its caches valid from
- * the keys of the changed rows. A row of any table that it does not know makes it load everything again, so a new table
- * is safe.
+ * the keys of the changed rows. A change of a rarely changed table makes it load everything again.
  */
 export class FollowerNamespace {
   private readonly rows: StoreReader;
@@ -85,7 +80,7 @@ export class FollowerNamespace {
   /** Must be called with the key of each row that has changed, unless `isRowForFollowers` is false for it. */
   readonly rowChanged = (key: Uint8Array): void => {
     const table = key[0] as number;
-    if (this.isOutdated || UNCACHED_TABLES[table] === 1) return;
+    if (this.isOutdated || IS_UNCACHED[table] === 1) return;
     const { tree } = this.opened as ReadOnlyNamespace;
     if (table === TablePrefix.ENTRIES) this.entryChanged(tree, key);
     else if (table === TablePrefix.ACLS) {

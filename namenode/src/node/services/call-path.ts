@@ -1,5 +1,4 @@
 // The path of a ClientProtocol call, from an endpoint to its handler. The endpoint has already authenticated the caller.
-import { Step } from '@rfs/base/slow-operations';
 import { type ClientService, decodingSink } from '@rfs/protocol/service';
 import {
   bindCallHandlers,
@@ -12,14 +11,18 @@ import {
   withHostInSafeModeErrors,
 } from '../../clients/index.js';
 import type { FederationLayer } from '../../federation/index.js';
-import { adminCalls, callTraitsOf, timeCalls } from '../../routing/index.js';
+import {
+  adminCalls,
+  type CallStageName,
+  type CallStages,
+  COMMON_STAGES,
+  callTraitsOf,
+  FEDERATION_STAGES,
+  linkStages,
+  NAMESERVICE_STAGES,
+  RPC_STAGES,
+} from '../../routing/index.js';
 import type { AdminLayer, ClientLayer, RoutingLayer, ServiceDeps } from './layers.js';
-
-/**
- * A stage responds to a call, or passes it to `next`, now or later. It wraps the sink to see the response. The stages are
- * linked once, so that a call allocates nothing for the chain.
- */
-type CallStage = (deps: CallPathDeps, next: ServeCall) => ServeCall;
 
 interface CallPathDeps
   extends Pick<ServiceDeps, 'machine' | 'blocks' | 'callers' | 'audit' | 'hostName' | 'clock' | 'slowCalls'> {
@@ -28,6 +31,18 @@ interface CallPathDeps
   readonly routing: RoutingLayer;
   readonly federation: Pick<FederationLayer, 'router' | 'gate'>;
 }
+
+/** The main thread's stages. `routing/call-stages.ts` has their order. */
+const STAGES: CallStages<CallPathDeps> = {
+  ...COMMON_STAGES,
+  hedgeDetection,
+  sizeCheck,
+  nameserviceRouting,
+  memberRouting,
+  ownershipCheck,
+  errorRewriting,
+  auditing,
+};
 
 /** The entry points of calls. */
 export class CallPath {
@@ -42,8 +57,7 @@ export class CallPath {
 
   constructor(deps: CallPathDeps) {
     const dispatch = createDispatch(deps);
-    const link = (...stages: CallStage[]): ServeCall =>
-      stages.reduceRight((next, stage) => stage(deps, next), dispatch);
+    const link = (...names: CallStageName[]): ServeCall => linkStages(STAGES, deps, names, dispatch);
     const service = (call: ServeCall): ClientService => ({
       call,
       get stateId() {
@@ -51,32 +65,16 @@ export class CallPath {
       },
     });
 
-    const inNameservice = [memberRouting, costAccounting, ownershipCheck, errorRewriting, auditing];
-    const inFederation = [sizeCheck, nameserviceRouting, ...inNameservice];
-    this.rpc = service(link(timing, fairQueueing, hedgeDetection, ...inFederation));
-    this.queued = service(link(decoding, timing, fairQueueing, ...inFederation));
-    this.unqueued = service(link(decoding, ...inFederation));
-    this.forwarded = link(timing, hedgeDetection, fairQueueing, ...inNameservice);
+    this.rpc = service(link(...RPC_STAGES));
+    this.queued = service(decoding(link('timing', 'fairQueueing', ...FEDERATION_STAGES)));
+    this.unqueued = service(decoding(link(...FEDERATION_STAGES)));
+    this.forwarded = link('timing', 'hedgeDetection', 'fairQueueing', ...NAMESERVICE_STAGES);
   }
 }
 
 /** Decodes an `EncodedResponse` for a caller in this process. */
-function decoding(_deps: CallPathDeps, next: ServeCall): ServeCall {
+function decoding(next: ServeCall): ServeCall {
   return (method, request, context, sink) => next(method, request, context, decodingSink(method, sink));
-}
-
-/** Measures where the time of a call goes, and reports a slow one. */
-function timing({ clock, slowCalls }: CallPathDeps, next: ServeCall): ServeCall {
-  return timeCalls(clock, slowCalls, next);
-}
-
-/** Delays a call until it is its user's turn. */
-function fairQueueing({ routing: { callQueue } }: CallPathDeps, next: ServeCall): ServeCall {
-  const proceed: ServeCall = (method, request, context, sink) => {
-    context.timer?.enter(Step.handler);
-    next(method, request, context, sink);
-  };
-  return (method, request, context, sink) => callQueue.admit(method, request, context, sink, proceed);
 }
 
 /** Lets only one copy of a change take effect. Skipped if no other namenode can have received a copy. */
@@ -107,11 +105,6 @@ function nameserviceRouting({ machine, federation }: CallPathDeps, next: ServeCa
 /** Holds a call until this member may serve it, or sends it to the leader, where it enters at `forwarded`. */
 function memberRouting({ routing: { router } }: CallPathDeps, next: ServeCall): ServeCall {
   return (method, request, context, sink) => router.admit(method, request, context, sink, next);
-}
-
-/** Charges the time of the remaining stages to the user, even if the call has waited since it left the queue. */
-function costAccounting({ routing: { callQueue } }: CallPathDeps, next: ServeCall): ServeCall {
-  return callQueue.metered(next);
 }
 
 /** In a federation, refuses a call whose target has moved to another nameservice since it was routed. */
