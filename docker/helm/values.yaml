@@ -23,7 +23,7 @@ pods:
     fsGroupChangePolicy: OnRootMismatch
     seccompProfile: { type: RuntimeDefault }
   securityContext: { allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: { drop: [ALL] } }
-  # Daemons size their heaps, caches and workers by their limits.
+  # Daemons size their heaps, caches and workers by their limits. A namenode has workers only with rfs.namenode.rpc.workers.
   resources: { requests: { cpu: 100m, memory: 256Mi } }
   # For example a keytab and krb5.conf.
   extraEnv: []

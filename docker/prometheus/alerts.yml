@@ -268,8 +268,20 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} is CPU-bound. Client requests are delayed.'
-          action: 'Check for other processes on the machine, and find the busiest users with rfs top. If cores are idle, raise rfs.namenode.rpc.workers, rfs.datanode.workers or rfs.s3.workers.'
+          action: 'Check for other processes on the machine, and find the busiest users with rfs top. If cores are idle, raise rfs.datanode.workers or rfs.s3.workers, or rfs.namenode.rpc.workers if a namenode already has workers.'
           runbook: docs/guides/operations/monitoring.md
+      - alert: RfsReadsSaturateNamenode
+        expr: >
+          rate(rfs_main_thread_busy_seconds_total[5m]) > 0.8
+          and sum without (method) (rate(rfs_rpc_call_seconds_count{method=~"ClientProtocol.get(FileInfo|FileLinkInfo|LocatedFileInfo|BlockLocations|Listing|BatchedListing)"}[5m]))
+          > clamp_min(0.75 * sum without (method) (rate(rfs_rpc_call_seconds_count[5m])), 1000)
+          unless rfs_workers > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: 'Reads saturate the main thread of {{ $labels.instance }}. Client requests are delayed.'
+          action: 'Set rfs.namenode.rpc.workers to the number of its cores minus two, at least 2 and at most 8, and restart the namenode.'
+          runbook: docs/guides/operations/monitoring.md#find-the-bottleneck
       - alert: RfsFilesRunOut
         expr: process_open_fds{job=~"rfs-.*"} / process_max_fds > 0.8
         for: 5m

@@ -58,7 +58,7 @@ test('a namenode stays within its budgets for the frequent calls', (t) =>
     const probe = join(scratch, 'probe');
     process.env.RFS_PROBE_SOCKET = probe;
     process.env.RFS_NODE_FLAGS = `--require ${join(import.meta.dirname, 'allocation-probe.js')}`;
-    const namenode = await NamenodeProcess.start({ 'rfs.namenode.rpc.workers': '0' }, SERVER_AND_LOAD_CORES);
+    const namenode = await NamenodeProcess.start({}, SERVER_AND_LOAD_CORES);
     t.after(() => namenode.stop());
     await createBenchDirectory(namenode.rpc, USER);
     const datanodes = await startFakeDatanodes(namenode.rpc, REPLICAS);

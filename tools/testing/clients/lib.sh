@@ -23,7 +23,7 @@ INTERRUPTED=130
 # A script that makes a daemon refuse to start or to go on, with exit code 1, sets this.
 daemons_may_exit=
 
-# Test machines are too small for the namenode's worker threads to be on by default.
+# The namenode's worker threads are off by default. With them, a script covers the workers and the main thread.
 export RFS_NAMENODE_RPC_WORKERS=${RFS_NAMENODE_RPC_WORKERS:-2}
 
 # DATA_PORT=encrypted runs a script with block tokens, and with AES on the data port.

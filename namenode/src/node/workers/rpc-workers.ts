@@ -1,7 +1,6 @@
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import { type Network, systemNetwork } from '@rfs/base/network';
-import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { type PoolWorker, RecordChannel, WorkerPool } from '@rfs/base/threads';
 import { protocols, RelayMainEnd, type RpcMethodEntry, type RpcServer } from '@rfs/protocol/rpc';
 import type { NamenodeEnv } from '../../environment/index.js';
@@ -10,27 +9,8 @@ import type { NamenodeCore } from '../core.js';
 import type { NamenodeServices } from '../services/open-services.js';
 import { postRecords, type RpcMainThreadCalls, type RpcWorkerCalls, type RpcWorkerData } from './worker-calls.js';
 
-/** The main thread needs one core, and the store's writer, the garbage collector and the kernel share another. */
-const RESERVED_CORES = 2;
-/** A single worker would be nearly as busy as the main thread is without it. */
-const MIN_DEFAULT_WORKERS = 2;
-/** The main thread cannot keep more of them busy. */
-const MAX_DEFAULT_WORKERS = 8;
-/** By default there is at most one worker for this much memory, of which it needs about a fifth. */
-const MEMORY_PER_WORKER_BYTES = 1 << 30;
-
 /** Terminating a thread while LMDB opens a cursor or a transaction aborts the process. */
 const PARKING_MS = 200;
-
-/** The number of RPC workers: rfs.namenode.rpc.workers, or else what suits the machine. */
-export function rpcWorkerCount(
-  config: Config,
-  cores = usableCores(),
-  forMemory = maxWorkersForMemory(MEMORY_PER_WORKER_BYTES),
-): number {
-  const fitting = Math.min(cores - RESERVED_CORES, forMemory, MAX_DEFAULT_WORKERS);
-  return config.get(options.rpcWorkers) ?? (fitting < MIN_DEFAULT_WORKERS ? 0 : fitting);
-}
 
 /** The worker threads that own the connections of the RPC ports. */
 export interface RpcWorkers {
@@ -48,7 +28,7 @@ export async function startRpcWorkers(
   { services, callers, failedLogins }: NamenodeServices,
   lifecycle: Lifecycle,
 ): Promise<RpcWorkers | undefined> {
-  const count = rpcWorkerCount(config);
+  const count = config.get(options.rpcWorkers);
   if (count === 0) return undefined;
   let server: RpcServer | undefined;
   const entries = new Map<string, RpcMethodEntry>();

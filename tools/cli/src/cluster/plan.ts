@@ -166,7 +166,6 @@ export function planLocalCluster(
     ...QUICK_DEATH,
     ...(options.spares > 0 && QUICK_REPLACEMENT),
     'dfs.namenode.safemode.extension': '0',
-    'rfs.namenode.rpc.workers': '0',
     'dfs.namenode.datanode.registration.ip-hostname-check': 'false',
     'hadoop.tmp.dir': join(directory, 'tmp'),
     ...(secure && secureDaemonProperties(directory)),

@@ -47,7 +47,8 @@ def main(project, work, described, rfs):
         # stores/outage.sh fires those of a remote store, and federation/controller.sh those of a federation.
         # mirror.sh checks that of the mirror, and certificates.sh that of certificates.
         # monitoring/backups.sh fires that of backups, and policies.sh that of access policies.
-        names = set(re.findall(r"alert: (?!RfsStore|RfsFederation|RfsMirror|RfsBackup|RfsPolicies|RfsCertificate)(\w+)", alerts))
+        # monitoring.sh fires that of saturating reads with recorded series.
+        names = set(re.findall(r"alert: (?!RfsStore|RfsFederation|RfsMirror|RfsBackup|RfsPolicies|RfsCertificate|RfsReadsSaturate)(\w+)", alerts))
         if names != faults.fired:
             fail(f"alerts that never fired: {sorted(names - faults.fired)}")
         print(f"ok all {len(names)} alerts have fired")

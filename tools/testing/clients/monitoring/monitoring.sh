@@ -8,6 +8,7 @@ daemons_may_exit=1
 gcc -shared -fPIC -O1 -o "$work/faulty_disk.so" "$clients/disks/faulty_disk.c" -ldl
 rules=$project/docker/prometheus
 promtool check config "$rules/prometheus.yml" > "$work/config" || { cat "$work/config" >&2; wrong "the configuration of Prometheus"; }
+promtool test rules "$here/read_load.yml" >&2 || wrong "the alert for a namenode that reads saturate"
 
 for number in 1 2 3; do
   disk=$work/cluster/datanode$number

@@ -77,14 +77,15 @@ export const callQueueOptions = {
     default: 'false',
     help: 'Whether a user with 1,000 queued calls is told to back off and retry. Otherwise the namenode only reads requests more slowly.',
   }),
-  rpcWorkers: defineOptionalOption({
+  rpcWorkers: defineOption({
     key: 'rfs.namenode.rpc.workers',
     variable: 'RFS_NAMENODE_RPC_WORKERS',
     type: integerSetting(0, 64),
+    default: '0',
     help:
       'Number of worker threads that own the RPC connections and serve the frequent reads. With 0, the main thread does ' +
-      'everything. The default is 0 with fewer than four cores, and otherwise the number of cores minus two, limited to 8 ' +
-      'and to one for each GiB of memory.',
+      'everything. Set it to the number of cores minus two, at most 8, only if reads saturate the main thread: workers triple ' +
+      "a single client's latency, and do not speed up changes.",
   }),
   openFilesPerUser: defineOption({
     key: 'rfs.namenode.open-files.max-per-user',

@@ -24,6 +24,7 @@ import { checkMachine, DAEMON_DIRECTORY_SETTINGS } from './machine.js';
 import { probeNamespaceWrites } from './namespace-writes.js';
 import { pickDatanodesToProbe } from './probes.js';
 import { checkRaftGroups } from './raft-groups.js';
+import { checkReadLoad } from './read-load.js';
 import { checkReleasesAndIntegrity } from './releases.js';
 import { checkReplicaTrash } from './replica-trash.js';
 import { checkS3, S3_CHECK_SETTINGS } from './s3.js';
@@ -122,6 +123,7 @@ export const doctorCommand = createCommand('rfs doctor', async (args, context) =
       ),
     );
     report(await checkCluster(authority, http, systemClock, requestFromLeader));
+    report(await checkReadLoad(authority, http, systemClock));
     report(await checkS3(config, http, systemClock.nowMs()));
     report(await checkServerCertificates(await httpsPortsOf(authority, http), systemClock.nowMs()));
   }

@@ -1,9 +1,9 @@
-import { describeFetchError, type HttpClient } from '@rfs/client/http';
+import type { HttpClient } from '@rfs/client/http';
 import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
 import { missingAddonFindings } from './addon.js';
 import { fetchLiveDatanodePorts } from './cluster.js';
+import { fetchMetrics, sumOfMetric } from './metrics-page.js';
 
-const TIMEOUT_MS = 3000;
 const MAX_DATANODES = 200;
 /** More workers than this for each core only cost memory. */
 const WORKERS_PER_CORE = 2;
@@ -58,20 +58,6 @@ export async function fetchWorkerFindings(
   return typeof page === 'string' ? page : workerThreadFindings(daemon, page.metrics, nowMs);
 }
 
-/** The metrics of a daemon, or why they are unknown. */
-async function fetchMetrics(url: URL, http: HttpClient): Promise<{ host: string; metrics: string } | string> {
-  const { host } = url;
-  try {
-    const response = await http.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-    const metrics = await response.text();
-    if (response.ok) return { host, metrics };
-    // Apache's datanodes have neither this page nor workers.
-    return response.status === 404 ? { host, metrics: '' } : `${host} responded with status ${response.status}`;
-  } catch (error) {
-    return `${host}: ${describeFetchError(error as Error)}`;
-  }
-}
-
 /** All daemons that could not be queried yield one finding, because they usually have one cause. */
 export function summarizeWorkerFindings(results: readonly (DoctorFinding[] | string)[]): DoctorFinding[] {
   const found = results.flatMap((reply) => (typeof reply === 'string' ? [] : reply));
@@ -89,11 +75,7 @@ export function summarizeWorkerFindings(results: readonly (DoctorFinding[] | str
 
 /** @param metrics in the text format of Prometheus */
 export function workerThreadFindings({ name, key }: Threaded, metrics: string, nowMs: number): DoctorFinding[] {
-  const sumOf = (metric: string): number =>
-    [...metrics.matchAll(new RegExp(`^${metric}(?:\\{.*\\})? (\\S+)$`, 'gm'))].reduce(
-      (sum, [, value]) => sum + Number(value),
-      0,
-    );
+  const sumOf = (metric: string): number => sumOfMetric(metrics, metric);
   const [workers, cores, lost] = [sumOf('rfs_workers'), sumOf('rfs_usable_cores'), sumOf('rfs_workers_lost_total')];
   const busy = sumOf('rfs_worker_busy_seconds_total') / workers / (nowMs / 1000 - sumOf('process_start_time_seconds'));
   const found: DoctorFinding[] = [];
