@@ -35,7 +35,6 @@ export {
   readClusterDescription,
   rfsCommand,
   rfsUp,
-  THIS_CHECKOUT,
 } from './rfs.js';
 export { startRfsQuorum } from './rfs-quorum.js';
 export { startApacheRouter } from './router.js';

@@ -5,7 +5,7 @@ import type { BenchmarkedSystem, BenchmarkedSystemName, BenchmarkedSystemOptions
 import { endProcess, runProgram } from './processes.js';
 
 /** The root directory of the project. */
-export const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
+const THIS_CHECKOUT = resolve(import.meta.dirname, '../../..');
 /** The rfs command of this checkout. */
 export const RFS_PROGRAM_PATH = programIn(THIS_CHECKOUT);
 

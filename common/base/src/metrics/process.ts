@@ -3,6 +3,7 @@ import { acceptedConnections } from '../connections/index.js';
 import { descriptorLimit } from '../disk/index.js';
 import type { Clock } from '../env/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
+import { usableCores } from '../system/index.js';
 import { eventLoopBusyMs } from './event-loop.js';
 import { MachineLoad } from './machine-load.js';
 import type { Metrics } from './metrics.js';
@@ -34,6 +35,11 @@ export async function openProcessMetrics(
     'rfs_main_thread_busy_seconds_total',
     'Time in which the main thread was not idle',
     () => eventLoopBusyMs() / 1000,
+  );
+  metrics.measure(
+    'rfs_usable_cores',
+    'Cores that the process may use, within the CPU limit of its cgroup',
+    usableCores,
   );
   const machine = new MachineLoad(() => directories().map(({ path }) => path));
   metrics.measureTotals(

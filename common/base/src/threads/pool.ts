@@ -6,7 +6,6 @@ import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
 import { type Metrics, sumMetricsWithoutGauges } from '../metrics/index.js';
 import { type ListeningPort, type ListenOptions, listenOn, socketDescriptorOf } from '../network/index.js';
-import { usableCores } from '../system/index.js';
 import type { ErrorClassesByName } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
 
@@ -69,11 +68,6 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     this.heartbeatMs = (options.hangTimeoutMs ?? HANG_TIMEOUT_MS) / HEARTBEATS_PER_TIMEOUT;
     this.closeTimeoutMs = options.closeTimeoutMs ?? CLOSE_TIMEOUT_MS;
     metrics.measure('rfs_workers', 'Running worker threads', () => this.ready().length);
-    metrics.measure(
-      'rfs_usable_cores',
-      'Cores that the process may use, within the CPU limit of its cgroup',
-      usableCores,
-    );
     metrics.measureTotal('rfs_workers_lost_total', 'Worker threads that died or hung', () => this.lostCount);
     metrics.include(() => this.metricsTexts());
     if (options.parkingMs !== undefined) process.once('exit', this.parkAll);
