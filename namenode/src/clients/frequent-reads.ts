@@ -10,6 +10,7 @@ import type {
 } from '@rfs/protocol/messages';
 import { type CallContext, EncodedResponse, type ReplySink, type RequestOf } from '@rfs/protocol/service';
 import type { LocationPurpose } from '../blocks/index.js';
+import type { Listing } from '../namespace/index.js';
 import {
   type Caller,
   Directory,
@@ -27,15 +28,17 @@ import {
   resolveDirectoryForListing,
   type StateMachine,
 } from '../namespace/index.js';
-import type { Proposer } from '../runtime/index.js';
+import type { ClientScanScheduler, Proposer } from '../runtime/index.js';
 import type { AccessTimeUpdater } from './attributes/access-times.js';
 import { type BlockTokenIssuer, NO_BLOCK_TOKENS } from './block-tokens.js';
 import { type CallDeclarations, liveOrSnapshotTreeFor, pathReadCallTraits, replyWith } from './call-declaration.js';
 import type { ClientCallConfig } from './config.js';
 import { redactRealPaths } from './failure-messages.js';
 import { checkAllReplicasReported, type FsckRepairDeps, runRepairCheck } from './fsck-repair-checks.js';
+import type { ListingPage } from './listings/batched-listing.js';
 import { batchedListing, batchedListingAuditLines, type ListingPageReader } from './listings/batched-listing.js';
 import type { ListingCache } from './listings/listing-cache.js';
+import { serveAcrossPauses } from './listings/paused-listing.js';
 import { checkLastBlockHasLocations, type LocatedBlockDeps, locatedBlocks } from './proto-conversion/located-blocks.js';
 import { toDirectoryListingProto, toFileStatusProto } from './proto-conversion/statuses.js';
 import { DATANODES_RESTARTING_REFUSAL, type ReplicaLocator } from './replica-locator.js';
@@ -56,6 +59,7 @@ export interface FrequentReadDeps {
 
 interface MainThreadReadDeps extends FsckRepairDeps {
   readonly proposer: Proposer;
+  readonly scans: ClientScanScheduler;
   readonly datanodeWaits: DatanodeAvailabilityWaitQueue;
   readonly clock: Clock;
 }
@@ -174,9 +178,9 @@ function page(
   found: Directory | FileStatus,
   after: string,
   located: boolean,
-): DirectoryListingProto | Failure {
+): ListingPage | Failure {
   const limit = deps.config.listingLimit;
-  const { entries, remaining } =
+  const { entries, remaining, pausedAt }: Listing =
     found instanceof Directory
       ? listEntries(tree, found, after, limit, located ? limit : undefined)
       : { entries: [found], remaining: 0 };
@@ -189,7 +193,8 @@ function page(
     if (isFailure(entry)) return entry;
     partialListing.push(entry);
   }
-  return { partialListing, remainingEntries: remaining };
+  const listing = { partialListing, remainingEntries: remaining };
+  return pausedAt === undefined ? listing : { ...listing, pausedAt };
 }
 
 /** Responds with a page without locations. It is encoded once, and cached until an entry changes. */
@@ -258,18 +263,29 @@ export const frequentReadCalls = {
   getListing: {
     ...pathReadCallTraits('listStatus', 'LOCATIONS'),
     onWorkers: { needsLocations: ({ needLocation }) => needLocation },
-    handler: (deps, request, context, caller, sink) => {
-      const tree = liveOrSnapshotTreeFor(deps, request.src);
-      const found = resolveDirectoryForListing(tree, caller, request.src);
-      if (isFailure(found)) sink.fail(found);
-      else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, request.src) });
-      else {
-        const after = Buffer.from(request.startAfter).toString('utf8');
-        const { src, needLocation } = request;
-        const isCached = found instanceof Directory && !needLocation && !tree.isSnapshot && !isReservedRawPath(src);
-        if (isCached) servePage(deps, found, after, sink);
-        else replyWith(sink, page(deps, context, tree, src, found, after, needLocation), (dirList) => ({ dirList }));
-      }
+    handler: (deps, { src, startAfter, needLocation }, context, caller, sink) => {
+      const attempt = (after: string): string | undefined => {
+        const tree = liveOrSnapshotTreeFor(deps, src);
+        const found = resolveDirectoryForListing(tree, caller, src);
+        if (isFailure(found)) sink.fail(found);
+        else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, src) });
+        else if (found instanceof Directory && !needLocation && !tree.isSnapshot && !isReservedRawPath(src))
+          servePage(deps, found, after, sink);
+        else {
+          const dirList = page(deps, context, tree, src, found, after, needLocation);
+          if (isFailure(dirList)) sink.fail(dirList);
+          else if (dirList.pausedAt !== undefined && dirList.partialListing.length === 0) return dirList.pausedAt;
+          else sink.reply({ dirList });
+        }
+        return undefined;
+      };
+      serveAcrossPauses(
+        Buffer.from(startAfter).toString('utf8'),
+        attempt,
+        () => deps.onMainThread().scans,
+        sink,
+        caller.user,
+      );
     },
   },
   getBatchedListing: {

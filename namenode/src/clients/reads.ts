@@ -18,10 +18,12 @@ import {
   isFileClosed,
   isInMirrorTarget,
   listInS3KeyOrder,
-  listOpenFiles,
+  type OpenFile,
+  openFilesAfter,
   resolveDirectoryForListing,
   safeModeRefusal,
 } from '../namespace/index.js';
+import { runInSlices } from '../runtime/index.js';
 import { auditOnlyIfTrue } from './audit/rule.js';
 import { type CallDeclarations, liveOrSnapshotTreeFor, pathReadCallTraits, replyWith } from './call-declaration.js';
 import type { ClientCallConfig } from './config.js';
@@ -31,6 +33,7 @@ import {
   quotaUsageMessage,
   serveContentSummary,
 } from './content-summary.js';
+import { serveAcrossPauses } from './listings/paused-listing.js';
 
 export interface ReadOnlyCallDeps extends ContentSummaryDeps {
   readonly blocks: BlockManager;
@@ -62,11 +65,17 @@ export const readOnlyCalls = {
   rfsListEntries: {
     ...pathReadCallTraits('listStatus', 'LOCATIONS'),
     handler: (deps, { src, range }, _context, caller, sink) => {
-      const tree = liveOrSnapshotTreeFor(deps, src);
       const limit = Math.min(range.limit, deps.config.listingLimit);
-      replyWith(sink, resolveDirectoryForListing(tree, caller, src), (found) => ({
-        page: found instanceof Directory ? listInS3KeyOrder(tree, caller, found, { ...range, limit }) : undefined,
-      }));
+      const attempt = (from: string): string | undefined => {
+        const tree = liveOrSnapshotTreeFor(deps, src);
+        const found = resolveDirectoryForListing(tree, caller, src);
+        const page =
+          found instanceof Directory ? listInS3KeyOrder(tree, caller, found, { ...range, from, limit }) : undefined;
+        if (page?.pausedAt !== undefined && page.entries.length === 0) return page.pausedAt;
+        replyWith(sink, found, () => ({ page }));
+        return undefined;
+      };
+      serveAcrossPauses(range.from, attempt, () => deps.scans, sink, caller.user);
     },
   },
   rfsIsInMirrorTarget: {
@@ -142,20 +151,19 @@ export const readOnlyCalls = {
       }
       const under = request.path ?? '/';
       const wanted = request.types.includes(OpenFilesTypeProto.ALL_OPEN_FILES) ? undefined : blockingFiles(deps);
-      const open = listOpenFiles(deps.machine.tree, deps.machine.leases)
-        .filter((file) => file.id > request.id && file.path.startsWith(under) && wanted?.has(file.id) !== false)
-        .sort((a, b) => a.id - b.id);
-      const page = open.slice(0, deps.config.listingLimit);
-      sink.reply({
-        entries: page.map((file) => ({
-          id: file.id,
-          path: file.path,
-          clientName: file.holder,
-          clientMachine: file.clientMachine,
-        })),
-        hasMore: open.length > page.length,
-        types: request.types,
-      });
+      const limit = deps.config.listingLimit;
+      const isWanted = ({ id, path }: OpenFile): boolean => path.startsWith(under) && wanted?.has(id) !== false;
+      const reply = (open: readonly OpenFile[]): void =>
+        sink.reply({
+          entries: open
+            .slice(0, limit)
+            .map(({ id, path, holder, clientMachine }) => ({ id, path, clientName: holder, clientMachine })),
+          hasMore: open.length > limit,
+          types: request.types,
+        });
+      runInSlices(deps.scans, openFilesAfter(deps.machine.tree, request.id, limit + 1, isWanted), reply, (refusal) =>
+        sink.fail(refusal),
+      );
     },
   },
 } satisfies CallDeclarations<ReadOnlyCallDeps>;

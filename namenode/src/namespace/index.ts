@@ -185,6 +185,8 @@ export {
 export { FollowerNamespace, isRowForFollowers } from './reads/follower-namespace.js';
 export { getListing, type Listing, listEntries, resolveDirectoryForListing } from './reads/listing.js';
 export { isInMirrorTarget } from './reads/mirror-target.js';
+export type { OpenFile } from './reads/open-files.js';
+export { openFileIdsAfter, openFilesAfter } from './reads/open-files.js';
 export { QuotaScan } from './reads/quotas.js';
 export { openReadOnlyNamespace, type ReadOnlyNamespace } from './reads/read-only-namespace.js';
 export { CallerReadableUsage } from './reads/readable-usage.js';
@@ -196,9 +198,15 @@ export {
   type PendingSnapshotDiff,
   snapshotReadPermissionScans,
 } from './reads/snapshots/compare.js';
-export { listSnapshots, listSnapshottable } from './reads/snapshots/listings.js';
-export { isBelow, ownedSnapshottableId } from './reads/snapshots/open-files.js';
+export {
+  listSnapshots,
+  listSnapshottable,
+  listSnapshottableInSteps,
+  type SnapshottableDirectory,
+} from './reads/snapshots/listings.js';
+export { ownedSnapshottableId } from './reads/snapshots/open-files.js';
 export type { DiffModifiedEntry } from './reads/snapshots/snapshot-diff.js';
+export { compareDiffPaths } from './reads/snapshots/snapshot-diff.js';
 export { SnapshotOnlyContentSummary } from './reads/snapshots/snapshot-summary.js';
 export { liveOrSnapshotTreeAt } from './reads/snapshots/snapshot-tree.js';
 export { pathInSnapshot } from './reads/snapshots/tree-version.js';

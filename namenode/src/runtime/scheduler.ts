@@ -35,7 +35,7 @@ export type Steps<T> = Generator<void, T, void>;
  * See `addForClient` for `refuse` and `user`.
  */
 export function runInSlices<T>(
-  scheduler: ClientWorkScheduler,
+  scheduler: Pick<ClientWorkScheduler, 'addForClient'>,
   steps: Steps<T>,
   done: (result: T) => void,
   refuse: (refusal: Failure) => void,

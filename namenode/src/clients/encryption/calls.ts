@@ -19,7 +19,7 @@ import {
   pathOf,
   type StateMachine,
 } from '../../namespace/index.js';
-import { CommandReplySink } from '../../runtime/index.js';
+import { type ClientScanScheduler, CommandReplySink, runInSlices } from '../../runtime/index.js';
 import { type CallDeclarations, liveOrSnapshotTreeFor } from '../call-declaration.js';
 import type { ClientCallConfig } from '../config.js';
 import { emptyResponse, type MutatingCallDeps } from '../single-command-call.js';
@@ -28,6 +28,7 @@ import type { EdekCache } from './edek-cache.js';
 export interface EncryptionDeps extends MutatingCallDeps {
   readonly machine: StateMachine;
   readonly config: ClientCallConfig;
+  readonly scans: ClientScanScheduler;
   /** Undefined when no key provider is configured. */
   readonly edeks: EdekCache | undefined;
 }
@@ -117,23 +118,31 @@ export const encryptionZoneCalls = {
     route: 'COORDINATED',
     target: 'ALL',
     audit: { command: 'listEncryptionZones' },
-    handler: ({ machine: { tree }, config }, { id }, _context, caller, sink) => {
+    handler: ({ machine: { tree }, config, scans }, { id }, _context, caller, sink) => {
       const denied = checkSuperuser(caller, 'listEncryptionZones');
       if (denied !== undefined) return sink.fail(denied);
-      const { zones, hasMore } = listZones(tree, id, config.encryption.zonesPerPage);
-      sink.reply({ zones: zones.map((zone) => zoneMessage(tree, zone)), hasMore });
+      runInSlices(
+        scans,
+        listZones(tree, id, config.encryption.zonesPerPage),
+        ({ zones, hasMore }) => sink.reply({ zones: zones.map((zone) => zoneMessage(tree, zone)), hasMore }),
+        (refusal) => sink.fail(refusal),
+      );
     },
   },
   listReencryptionStatus: {
     route: 'COORDINATED',
     target: 'ALL',
     audit: { command: 'listReencryptionStatus' },
-    handler: ({ machine: { tree }, config }, { id }, _context, caller, sink) => {
+    handler: ({ machine: { tree }, config, scans }, { id }, _context, caller, sink) => {
       const denied = checkSuperuser(caller, 'listReencryptionStatus');
       if (denied !== undefined) return sink.fail(denied);
       const hasStatus = ({ info }: EncryptionZone): boolean => info.reencryptionProto !== undefined;
-      const { zones, hasMore } = listZones(tree, id, config.encryption.statusesPerPage, hasStatus);
-      sink.reply({ statuses: zones.map(reencryptionMessage), hasMore });
+      runInSlices(
+        scans,
+        listZones(tree, id, config.encryption.statusesPerPage, hasStatus),
+        ({ zones, hasMore }) => sink.reply({ statuses: zones.map(reencryptionMessage), hasMore }),
+        (refusal) => sink.fail(refusal),
+      );
     },
   },
   getEZForPath: {

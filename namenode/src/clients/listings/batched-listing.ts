@@ -12,8 +12,11 @@ import type { AuditLineFields } from '../audit/rule.js';
 
 const NO_BYTES = new Uint8Array(0);
 
+/** A page of one path. See `Listing.pausedAt`. */
+export type ListingPage = DirectoryListingProto & { readonly pausedAt?: string | undefined };
+
 /** Returns a page of one path, starting after the entry `after`; undefined when the path does not exist. */
-export type ListingPageReader = (path: string, after: string) => DirectoryListingProto | undefined | Failure;
+export type ListingPageReader = (path: string, after: string) => ListingPage | undefined | Failure;
 
 interface Position {
   readonly path: number;
@@ -59,11 +62,11 @@ export function* batchedListingSteps(
       listings.push({ partialListing: [], parentIdx: at, exception });
       continue;
     }
-    const { partialListing, remainingEntries } = page;
+    const { partialListing, remainingEntries, pausedAt } = page;
     listings.push({ partialListing, parentIdx: at, exception: undefined });
     entries += partialListing.length;
     if (remainingEntries > 0) {
-      const last = partialListing.at(-1)?.path ?? NO_BYTES;
+      const last = pausedAt === undefined ? (partialListing.at(-1)?.path ?? NO_BYTES) : Buffer.from(pausedAt);
       return { listings, hasMore: true, startAfter: writePosition(paths, at, last) };
     }
     if (entries >= limit && at + 1 < paths.length) {

@@ -2,7 +2,14 @@ import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { RequestOf } from '@rfs/protocol/service';
-import { CommandKind, listSnapshots, listSnapshottable, snapshotPathOf } from '../../namespace/index.js';
+import {
+  CommandKind,
+  listSnapshots,
+  listSnapshottableInSteps,
+  type SnapshottableDirectory,
+  snapshotPathOf,
+} from '../../namespace/index.js';
+import { type ClientScanScheduler, runInSlices } from '../../runtime/index.js';
 import type { AuditRule } from '../audit/rule.js';
 import type { CallDeclarations, CallTargetInode } from '../call-declaration.js';
 import { toPlainFileStatusProto } from '../proto-conversion/statuses.js';
@@ -12,6 +19,7 @@ import { MAX_UNPAGED_DIFF_BYTES, snapshotDiffReportEntries, snapshotDiffReportPa
 import type { SnapshotDiffService } from './snapshot-diffs.js';
 
 export interface DirectorySnapshotCallDeps extends CreateSnapshotDeps {
+  readonly scans: ClientScanScheduler;
   readonly snapshotDiffs: SnapshotDiffService;
 }
 
@@ -108,18 +116,21 @@ export const directorySnapshotCalls = {
     route: 'COORDINATED',
     target: 'ALL',
     audit: { command: 'listSnapshottableDirectory' },
-    handler: ({ machine: { tree } }, _request, _context, caller, sink) => {
+    handler: ({ machine: { tree }, scans }, _request, _context, caller, sink) => {
       if (!tree.snapshots.allowed) {
         sink.reply({ snapshottableDirList: undefined });
         return;
       }
-      const snapshottableDirListing = listSnapshottable(tree, caller).map((directory) => ({
-        dirStatus: toPlainFileStatusProto(directory.status),
-        snapshot_quota: directory.snapshotQuota,
-        snapshot_number: directory.snapshotCount,
-        parent_fullpath: Buffer.from(directory.parent),
-      }));
-      sink.reply({ snapshottableDirList: { snapshottableDirListing } });
+      const reply = (found: readonly SnapshottableDirectory[]): void => {
+        const snapshottableDirListing = found.map((directory) => ({
+          dirStatus: toPlainFileStatusProto(directory.status),
+          snapshot_quota: directory.snapshotQuota,
+          snapshot_number: directory.snapshotCount,
+          parent_fullpath: Buffer.from(directory.parent),
+        }));
+        sink.reply({ snapshottableDirList: { snapshottableDirListing } });
+      };
+      runInSlices(scans, listSnapshottableInSteps(tree, caller), reply, (refusal) => sink.fail(refusal), caller.user);
     },
   },
   getSnapshotListing: {

@@ -1,3 +1,4 @@
+import { binarySearchFirst } from '@rfs/base/collections';
 import type { Failure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
@@ -7,6 +8,7 @@ import type {
   SnapshotDiffReportListingProto,
 } from '@rfs/protocol/messages';
 import type { DiffModifiedEntry } from '../../namespace/index.js';
+import { compareDiffPaths } from '../../namespace/index.js';
 import type { SnapshotDiff } from './snapshot-diffs.js';
 
 type Names = readonly string[];
@@ -68,12 +70,12 @@ export function snapshotDiffReportPage(
   const page = new Page(limit);
   const start = Buffer.from(cursor.startPath).toString('utf8');
   const names = start.split('/');
-  const isStart = ({ path }: DiffModifiedEntry): boolean =>
-    path.length === names.length && path.every((name, i) => name === names[i]);
-  const first = start === '' ? 0 : changes.findIndex(isStart);
+  const found = binarySearchFirst(changes, ({ path }) => compareDiffPaths(path, names) >= 0);
+  const isKnown = compareDiffPaths(changes[found]?.path ?? [], names) === 0;
+  const first = start === '' ? 0 : isKnown ? found : changes.length;
   let { index } = cursor;
   let next = ENDS;
-  for (let at = first < 0 ? changes.length : first; at < changes.length; at++) {
+  for (let at = first; at < changes.length; at++) {
     const change = changes[at] as DiffModifiedEntry;
     const stopped = page.add(change, index);
     if (stopped !== undefined) {

@@ -7,7 +7,7 @@ import {
   type CommandKind,
   type CommandMessage,
   getFileForRecovery,
-  isBelow,
+  openFileIdsAfter,
   SAFE_DEFAULTS_LOG_VERSION,
   type StateMachine,
   StoredBlockState,
@@ -22,7 +22,6 @@ const DEADLINE_MS = 5000;
 const CONCURRENT_QUERIES = 32;
 /** The most lengths in one command, which is applied at once. */
 const MAX_LENGTHS = 10_000;
-const FILES_PER_STEP = 200;
 
 /** Asks one datanode after another for the acknowledged length of a block, and calls `done` later. */
 export type AskBlockLength = (
@@ -59,16 +58,17 @@ export class FlushedLengthCollector {
 
   /** The blocks below a directory that may have more bytes than recorded. Block groups cannot be flushed. */
   *openBlocksBelow(directoryId: number): Steps<OpenBlock[]> {
-    const { tree, leases } = this.deps.machine;
+    const { tree } = this.deps.machine;
     const found: OpenBlock[] = [];
-    const inodeIds = [...leases.allHolders()].flatMap((holder) => [...leases.filesOf(holder)]);
-    for (const [at, inodeId] of inodeIds.entries()) {
-      if (at % FILES_PER_STEP === FILES_PER_STEP - 1) yield;
-      const file = isBelow(tree, inodeId, directoryId) ? getFileForRecovery(tree, inodeId) : undefined;
-      if (file?.last === undefined || isStriped(file.redundancy)) continue;
-      const { state } = file.last;
-      if (state === StoredBlockState.UNDER_CONSTRUCTION || state === StoredBlockState.UNDER_RECOVERY)
-        found.push({ inodeId, block: file.last });
+    for (const inodeIds of openFileIdsAfter(tree, 0)) {
+      for (const inodeId of inodeIds) {
+        const file = tree.isBelow(inodeId, directoryId) ? getFileForRecovery(tree, inodeId) : undefined;
+        if (file?.last === undefined || isStriped(file.redundancy)) continue;
+        const { state } = file.last;
+        if (state === StoredBlockState.UNDER_CONSTRUCTION || state === StoredBlockState.UNDER_RECOVERY)
+          found.push({ inodeId, block: file.last });
+      }
+      yield;
     }
     return found;
   }

@@ -3,6 +3,7 @@ import type { StoreReader } from '@rfs/base/store';
 import type { ExceptionCode } from '@rfs/protocol/exceptions';
 import { type Directory, type Inode, InodeKind, RETAINED_DELETIONS_ROOT_ID, STICKY_BIT } from '../inodes/inode.js';
 import { entryNameInRowKey, RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import { visitEntriesOrPause } from '../snapshots/snapshot-rows.js';
 import { resolvedPathOf } from '../tree/resolved-path.js';
 import type { InodeTree } from '../tree/tree.js';
 import { Access } from './access.js';
@@ -153,7 +154,8 @@ export class SubtreeAccessScan {
     const sticky = this.isRemoval && (directory.mode & STICKY_BIT) !== 0;
     let seen = 0;
     let stopped = false;
-    this.store.range(
+    const pausedAt = visitEntriesOrPause(
+      this.store,
       directoryScanStartKey(this.keys, directory.id, this.after),
       this.keys.to(TablePrefix.ENTRIES, directory.id),
       (key, value) => {
@@ -175,6 +177,10 @@ export class SubtreeAccessScan {
         return true;
       },
     );
+    if (pausedAt !== undefined) {
+      this.after = pausedAt;
+      return budget;
+    }
     if (!stopped) this.current = undefined;
     return Math.max(seen, 1);
   }

@@ -12,6 +12,7 @@ import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
 import { checkReadableBySuperuser } from '../permissions/xattr-filter.js';
 import { TablePrefix } from '../rows/keys.js';
 import { type BlockRow, decodeBlockRow, StoredBlockState } from '../rows/records.js';
+import { blockIdInRow } from '../snapshots/row-versions.js';
 import { checkContentVersion, contentVersion, isOnlyAppendedSince } from '../tree/content-version.js';
 import { type FileStatus, fileStatusForPath, fileStatusOf } from '../tree/file-status.js';
 import { blockFromEnd } from '../tree/last-blocks.js';
@@ -85,19 +86,24 @@ export function getBlocksOfInode(tree: InodeTree, id: number): FileBlocks | unde
   return file?.kind === InodeKind.FILE ? blocksOfFile(tree, file, 0, Number.MAX_SAFE_INTEGER) : undefined;
 }
 
-/** The blocks of a file that contain the bytes [offset, offset + length). Of the rows after them, only the last is read. */
+/**
+ * The blocks of a file that contain the bytes [offset, offset + length). Of the rows after them, only the last is read.
+ * Most rows before them are read only by the first such call for the file; see `BlockOffsetCache`.
+ */
 export function blocksOfFile(tree: InodeTree, file: File, offsetBytes: number, lengthBytes: number): FileBlocks {
   // An empty range still returns the block at its position (BlockManager.createLocatedBlockList).
   const end = offsetBytes + Math.max(lengthBytes, 1);
   const blocks: BlockAtOffset[] = [];
   let last: BlockAtOffset | undefined;
   let offset = 0;
+  let next = 0;
   const reader = new ByteReader(NO_BYTES);
   const take = (row: Uint8Array): void => {
     reader.reset(row);
     const { id, stamp, lengthBytes: length, state: now } = decodeBlockRow(reader);
     const state = tree.isSnapshot ? StoredBlockState.COMPLETE : now;
-    last = { id, stamp, lengthBytes: length, state, offsetBytes: offset, index: (last?.index ?? -1) + 1 };
+    last = { id, stamp, lengthBytes: length, state, offsetBytes: offset, index: next++ };
+    tree.blockOffsets.passed(file.id, id, last);
     if (offset < end && offset + length > offsetBytes) blocks.push(last);
     offset += length;
   };
@@ -109,13 +115,16 @@ export function blocksOfFile(tree: InodeTree, file: File, offsetBytes: number, l
       take(row);
     }
   } else {
-    store.range(keys.from(TablePrefix.BLOCKS, file.id), keys.to(TablePrefix.BLOCKS, file.id), (_key, row) => {
+    const blockIdAt = (at: number): number | undefined =>
+      at < file.blockCount ? blockIdInRow(store.get(keys.block(file.id, at))) : undefined;
+    ({ index: next, offsetBytes: offset } = tree.blockOffsets.before(file.id, offsetBytes, blockIdAt));
+    store.range(keys.block(file.id, next), keys.to(TablePrefix.BLOCKS, file.id), (_key, row) => {
       take(row);
       // A snapshot may have fewer blocks of the file than there are rows.
-      return (last as BlockAtOffset).index + 1 < file.blockCount && offset < end;
+      return next < file.blockCount && offset < end;
     });
     const index = file.blockCount - 1;
-    if ((last as BlockAtOffset | undefined)?.index !== index) {
+    if (next <= index) {
       const row = blockFromEnd(tree, file, 1);
       assert(row !== undefined, `no block ${index} of inode ${file.id}`);
       const state = tree.isSnapshot ? StoredBlockState.COMPLETE : row.state;

@@ -41,23 +41,40 @@ export function getZoneForCreate(tree: InodeTree, caller: Caller, path: string):
   return zone && checkAncestorAccess(tree, caller, resolved, Access.WRITE) === undefined ? zone : undefined;
 }
 
-/** At most `limit` zones that are `wanted`, in the order of their inode ids, after the id `afterId`. */
-export function listZones(
+/** A page of zones. */
+export interface ZonePage {
+  readonly zones: EncryptionZone[];
+  readonly hasMore: boolean;
+}
+
+/** The rows of the table of zones that one step of a listing reads. */
+const ZONES_PER_STEP = 200;
+
+/**
+ * All zones after the inode id `afterId`, in the order of their ids, and undefined for each zone in a deleted tree that
+ * the purge has not reached. The namespace may change between two zones.
+ */
+export function* zonesAfter(tree: InodeTree, afterId: number): Generator<EncryptionZone | undefined, void> {
+  if (!(afterId < Number.MAX_SAFE_INTEGER)) return;
+  const next = (id: number): number | undefined => nextInodeIdInTable(tree, TablePrefix.ENCRYPTION_ZONES, id);
+  for (let id = next(afterId); id !== undefined; id = next(id)) yield zoneRootedAt(tree, tree.byId(id));
+}
+
+/** At most `limit` of `zonesAfter` that are `wanted`. Each `yield` ends a step. */
+export function* listZones(
   tree: InodeTree,
   afterId: number,
   limit: number,
   wanted: (zone: EncryptionZone) => boolean = () => true,
-): { readonly zones: EncryptionZone[]; readonly hasMore: boolean } {
+): Generator<void, ZonePage> {
   const zones: EncryptionZone[] = [];
-  if (!(afterId < Number.MAX_SAFE_INTEGER)) return { zones, hasMore: false };
-  for (let id = nextInodeIdInTable(tree, TablePrefix.ENCRYPTION_ZONES, afterId); id !== undefined; ) {
-    // A zone in a deleted tree has its row until the purge reaches it.
-    const zone = zoneRootedAt(tree, tree.byId(id));
+  let rows = 0;
+  for (const zone of zonesAfter(tree, afterId)) {
     if (zone !== undefined && wanted(zone)) {
       if (zones.length === limit) return { zones, hasMore: true };
       zones.push(zone);
     }
-    id = nextInodeIdInTable(tree, TablePrefix.ENCRYPTION_ZONES, id);
+    if (++rows % ZONES_PER_STEP === 0) yield;
   }
   return { zones, hasMore: false };
 }

@@ -2,9 +2,8 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { type ExceptionCode, failure } from '@rfs/protocol/exceptions';
 import type { RfsPlannedWriteProto } from '@rfs/protocol/messages';
-import { type File, InodeKind, pathOf } from '../inodes/inode.js';
+import { type File, InodeKind } from '../inodes/inode.js';
 import type { OpenFileLeaseIndex } from '../leases/leases.js';
-import { openFileRow } from '../leases/open-file-row.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { checkAccess, checkParentForRemoval } from '../permissions/permissions.js';
@@ -15,6 +14,7 @@ import { checkQuotaForFileGrowth } from '../quotas/quota.js';
 import { checkQuotaForStagedFile } from '../quotas/staged-files.js';
 import type { InodeTree } from '../tree/tree.js';
 import { getFileInfo } from './file-info.js';
+import { findOpenFile, type OpenFile } from './open-files.js';
 
 type Refusal = Failure<ExceptionCode>;
 
@@ -58,28 +58,11 @@ export function getLinkTarget(tree: InodeTree, caller: Caller, path: string): st
   return found.target;
 }
 
-/** A file that is open for writing. */
-export interface OpenFile {
-  readonly id: number;
-  readonly path: string;
-  readonly holder: string;
-  readonly clientMachine: string;
-}
-
 /** The file at a path if it is open for writing. The leader checks this before it proposes to open the file. */
 export function getOpenFile(tree: InodeTree, caller: Caller, path: string): OpenFile | undefined | Refusal {
   const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
   if (isFailure(resolved)) return resolved;
-  return resolved.last === undefined ? undefined : openFile(tree, resolved.last.id);
-}
-
-/** The open file with this id; undefined when it is closed or deleted. */
-function openFile(tree: InodeTree, id: number): OpenFile | undefined {
-  const row = openFileRow(tree, id);
-  if (row === undefined) return undefined;
-  const inode = tree.byId(id);
-  if (inode === undefined) return undefined;
-  return { id, path: pathOf(inode), holder: row.holder, clientMachine: row.clientMachine };
+  return resolved.last === undefined ? undefined : findOpenFile(tree, resolved.last.id);
 }
 
 /** All files that are open for writing and were not deleted. */
@@ -92,7 +75,7 @@ export function listOpenFiles(
   for (const holder of leases.allHolders()) {
     for (const id of leases.filesOf(holder)) {
       if (files.length >= most) return files;
-      const file = openFile(tree, id);
+      const file = findOpenFile(tree, id);
       if (file !== undefined) files.push(file);
     }
   }

@@ -8,6 +8,7 @@ import { checkAccess } from '../permissions/permissions.js';
 import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
 import { directoryScanStartKey } from '../permissions/subtree-scan.js';
 import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
+import { visitEntriesOrPause } from '../snapshots/snapshot-rows.js';
 import { type FileStatus, fileStatusOf } from '../tree/file-status.js';
 import { asDirectory, notSnapshottableRefusal } from '../tree/snapshottable.js';
 import type { InodeTree } from '../tree/tree.js';
@@ -20,10 +21,15 @@ const LISTING_LIMIT = 1000;
 export interface Listing {
   readonly entries: FileStatus[];
   /**
-   * The number of remaining entries. It is exact on the first page. On later pages 1 means "more": counting them would
+   * The number of remaining entries. It is exact on a full first page. On other pages 1 means "more": counting them would
    * require reading them, and clients only check whether the number is above 0.
    */
   readonly remaining: number;
+  /**
+   * Set if the search in a snapshot has paused (`visitEntriesOrPause`): the name after which it continues. The page may
+   * then be short or empty, and so may the next one.
+   */
+  readonly pausedAt?: string | undefined;
 }
 
 /**
@@ -61,7 +67,8 @@ export function listEntries(
   const entries: FileStatus[] = [];
   let budget = blockBudget;
   let hasMore = false;
-  tree.store.range(
+  const pausedAt = visitEntriesOrPause(
+    tree.store,
     directoryScanStartKey(tree.keys, directory.id, after),
     tree.keys.to(TablePrefix.ENTRIES, directory.id),
     (key, value) => {
@@ -76,6 +83,7 @@ export function listEntries(
       return true;
     },
   );
+  if (pausedAt !== undefined) return { entries, remaining: 1, pausedAt };
   if (!hasMore) return { entries, remaining: 0 };
   return { entries, remaining: after === '' ? directory.childCount - entries.length : 1 };
 }

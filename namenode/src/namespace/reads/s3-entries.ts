@@ -16,6 +16,7 @@ import { contentAndXAttrVersion, readableXAttrs } from '../permissions/readable-
 import { PathResolutionMode, resolvePath } from '../permissions/resolve.js';
 import type { Refusal } from '../refusal.js';
 import { entryNameInRowKey, MAX_ROW_KEY_NAME_BYTES, TablePrefix } from '../rows/keys.js';
+import { visitEntriesOrPause } from '../snapshots/snapshot-rows.js';
 import { contentVersion } from '../tree/content-version.js';
 import type { InodeTree } from '../tree/tree.js';
 import { hasCustomDirectorySettings } from './custom-directory-settings.js';
@@ -46,14 +47,15 @@ export function getS3GatewayEntry(
 
 /**
  * A page of a directory in S3 key order, where a directory sorts as its name and a slash. The store sorts by name: `a`,
- * `a.b`, `a0`. So the directory `a` is held back until the names have passed `a/`.
+ * `a.b`, `a0`. So the directory `a` is held back until the names have passed `a/`. If the search has
+ * paused (`visitEntriesOrPause`), the page may be empty, and a range from `pausedAt` on continues it.
  */
 export function listInS3KeyOrder(
   tree: InodeTree,
   caller: Caller,
   directory: Directory,
   range: RfsKeyRangeProto,
-): RfsEntryPageProto {
+): RfsEntryPageProto & { readonly pausedAt?: string } {
   const { prefix, query, limit } = range;
   const from = compareUtf8(range.from, prefix) > 0 ? range.from : prefix;
   const page = { entries: [] as RfsEntryProto[], hasMore: false };
@@ -67,16 +69,24 @@ export function listInS3KeyOrder(
   };
   // Each name here starts with the one before it, so the last one has the least key.
   const held = directoriesBefore(tree, directory, from).filter(({ name }) => name.startsWith(prefix));
-  tree.store.range(firstKey(tree, directory, from), tree.keys.to(TablePrefix.ENTRIES, directory.id), (key, value) => {
+  const addHeldBefore = (name: string): void => {
+    while (held.length > 0 && compareUtf8(`${held.at(-1)?.name}/`, name) < 0) add(held.pop() as Inode);
+  };
+  const [first, end] = [firstKey(tree, directory, from), tree.keys.to(TablePrefix.ENTRIES, directory.id)];
+  const pausedAt = visitEntriesOrPause(tree.store, first, end, (key, value) => {
     const name = entryNameInRowKey(key);
     if (compareUtf8(name, from) < 0) return true;
     if (!name.startsWith(prefix)) return false;
     const inode = tree.peek(directory, name, value);
-    while (held.length > 0 && compareUtf8(`${held.at(-1)?.name}/`, name) < 0) add(held.pop() as Inode);
+    addHeldBefore(name);
     if (inode.kind === InodeKind.DIRECTORY) held.push(inode);
     else add(inode);
     return !page.hasMore;
   });
+  if (pausedAt?.startsWith(prefix)) {
+    addHeldBefore(pausedAt);
+    return { ...page, hasMore: true, pausedAt };
+  }
   for (const inode of held.reverse()) add(inode);
   return page;
 }

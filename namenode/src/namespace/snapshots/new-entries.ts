@@ -2,10 +2,8 @@ import { ByteReader } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
 import { entryNameInRowKey, idInRowKey, RowKeyBuilder, TablePrefix } from '../rows/keys.js';
 import { decodeInodeId } from '../rows/records.js';
+import { hasMoreRowsThan, visitRowsInSteps } from '../rows/table-walk.js';
 import { decodeRowVersion, rowKeyOfVersion, rowVersionKey } from './row-versions.js';
-
-/** The number of rows that are read in one step. */
-const STEP_ROWS = 500;
 
 /** Selects inodes by the time when they were created: those with ids above `after` and up to `upTo`. */
 export interface CreatedInodeIdRange {
@@ -59,42 +57,12 @@ function* scanInodes(
     reader.reset(row);
     add(reader.id64(), reader.utf8(reader.remaining));
   };
-  let examined = 0;
-  const steps = visitRowsInSteps(store, from, to, (_key, row) => {
-    examined++;
-    addLocation(row);
-  });
-  for (const _ of steps) {
-    if (examined > most) return false;
-    yield;
-  }
+  if (yield* hasMoreRowsThan(store, from, to, most)) return false;
+  if (yield* hasMoreRowsThan(store, rowVersionKey(from), rowVersionKey(to), most)) return false;
+  yield* visitRowsInSteps(store, from, to, (_key, row) => addLocation(row));
   yield* visitRowsInSteps(store, rowVersionKey(from), rowVersionKey(to), (_key, kept) => {
     const { value } = decodeRowVersion(0, kept);
     if (value !== undefined) addLocation(value);
   });
   return true;
-}
-
-/** Visits all rows from `from` on and before `to`, some in each step. `visit` must not read from the store. */
-export function* visitRowsInSteps(
-  store: StoreReader,
-  from: Uint8Array,
-  to: Uint8Array,
-  visit: (key: Uint8Array, value: Uint8Array) => void,
-): Generator<void, void> {
-  const end = Uint8Array.from(to);
-  for (let next: Uint8Array | undefined = from; next !== undefined; ) {
-    let left = STEP_ROWS;
-    let more: Uint8Array | undefined;
-    store.range(next, end, (key, value) => {
-      if (left-- === 0) {
-        more = Uint8Array.from(key);
-        return false;
-      }
-      visit(key, value);
-      return true;
-    });
-    next = more;
-    yield;
-  }
 }

@@ -49,6 +49,11 @@ export function rowVersionKey(key: Uint8Array): Uint8Array {
   return made;
 }
 
+/** The lowest key after all versions of the row `key`. */
+export function keyAfterRowVersions(key: Uint8Array): Uint8Array {
+  return Uint8Array.of(...rowVersionKey(key), 1);
+}
+
 /** The row's own key, from the key under which it is kept. */
 export function rowKeyOfVersion(kept: Uint8Array): Uint8Array {
   const key = Uint8Array.prototype.slice.call(kept, HEAD_BYTES, kept.length - TAIL_BYTES);

@@ -1,4 +1,4 @@
-import { ByteReader, ByteWriter } from '@rfs/base/bytes';
+import { ByteReader, ByteWriter, compareUtf8 } from '@rfs/base/bytes';
 import { binarySearchFirst } from '@rfs/base/collections';
 import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import type { SnapshotSpan } from '../inodes/snapshot-spans.js';
@@ -40,6 +40,10 @@ export class SnapshotManager {
   /** All snapshots, sorted by number, and therefore also by `lastInodeId`. */
   private readonly all: Snapshot[] = [];
   private readonly byRoot = new Map<number, Snapshot[]>();
+  /** The snapshots of each directory that has any, sorted by the bytes of their names. */
+  private readonly byName = new Map<number, Snapshot[]>();
+  /** The result of `frozen`, until a snapshot is added or removed. */
+  private copy: ReadonlyMap<number, readonly Snapshot[]> | undefined;
 
   /** True when there are no snapshots and no row versions. */
   get idle(): boolean {
@@ -74,8 +78,20 @@ export class SnapshotManager {
     return this.byRoot.get(root) ?? [];
   }
 
+  /** The snapshots of a directory, sorted by the bytes of their names. */
+  sortedByName(root: number): readonly Snapshot[] {
+    return this.byName.get(root) ?? [];
+  }
+
   find(root: number, name: string): Snapshot | undefined {
-    return this.of(root).find((snapshot) => snapshot.name === name);
+    const found = this.sortedByName(root)[this.placeOfName(root, name)];
+    return found?.name === name ? found : undefined;
+  }
+
+  /** The snapshots of each directory that has any, the oldest first, in a map that later changes do not affect. */
+  frozen(): ReadonlyMap<number, readonly Snapshot[]> {
+    this.copy ??= new Map(Array.from(this.byName.keys(), (root) => [root, [...this.of(root)]]));
+    return this.copy;
   }
 
   /** The newest snapshot that is older than the inode; 0 when there is none. */
@@ -130,6 +146,8 @@ export class SnapshotManager {
     this.deleted.clear();
     this.all.length = 0;
     this.byRoot.clear();
+    this.byName.clear();
+    this.copy = undefined;
   }
 
   allow(writer: StoreWriter, keys: RowKeyBuilder, root: number): void {
@@ -165,6 +183,8 @@ export class SnapshotManager {
     const some = this.byRoot.get(snapshot.root) as Snapshot[];
     some[some.indexOf(snapshot)] = renamed;
     this.all[this.all.indexOf(snapshot)] = renamed;
+    this.removeName(snapshot);
+    this.addName(renamed);
     writer.put(keys.small(TablePrefix.SNAPSHOTS, snapshot.number), encodeSnapshot(renamed));
   }
 
@@ -174,6 +194,7 @@ export class SnapshotManager {
     const some = this.byRoot.get(snapshot.root) as Snapshot[];
     some.splice(some.indexOf(snapshot), 1);
     this.all.splice(this.all.indexOf(snapshot), 1);
+    this.removeName(snapshot);
     this.deleted.set(snapshot.number, snapshot.root);
     const row = new ByteWriter(8);
     row.varint64(snapshot.root);
@@ -189,6 +210,26 @@ export class SnapshotManager {
   private insert(snapshot: Snapshot): void {
     this.all.push(snapshot);
     this.byRoot.get(snapshot.root)?.push(snapshot);
+    this.addName(snapshot);
+  }
+
+  private addName(snapshot: Snapshot): void {
+    const sorted = this.byName.get(snapshot.root) ?? [];
+    sorted.splice(this.placeOfName(snapshot.root, snapshot.name), 0, snapshot);
+    this.byName.set(snapshot.root, sorted);
+    this.copy = undefined;
+  }
+
+  private removeName(snapshot: Snapshot): void {
+    const sorted = this.byName.get(snapshot.root) as Snapshot[];
+    sorted.splice(sorted.indexOf(snapshot), 1);
+    if (sorted.length === 0) this.byName.delete(snapshot.root);
+    this.copy = undefined;
+  }
+
+  /** The position in `sortedByName` of the first snapshot whose name is not less than `name`. */
+  private placeOfName(root: number, name: string): number {
+    return binarySearchFirst(this.sortedByName(root), (snapshot) => compareUtf8(snapshot.name, name) >= 0);
   }
 
   /** The newest snapshot for which a condition is true. The condition must also be true for all older snapshots. */

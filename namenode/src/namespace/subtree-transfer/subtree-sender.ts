@@ -12,7 +12,7 @@ import { directoryScanStartKey } from '../permissions/subtree-scan.js';
 import type { Refusal } from '../refusal.js';
 import { entryNameInRowKey, idInRowKey, RowKeyBuilder, TablePrefix } from '../rows/keys.js';
 import { decodeBlockRow, decodeOpenFile, encodeOpenFile, type NamespaceStateRow } from '../rows/records.js';
-import { visitRowsInSteps } from '../snapshots/new-entries.js';
+import { visitRowsInSteps } from '../rows/table-walk.js';
 import type { InodeTree } from '../tree/tree.js';
 import { inodeOfRow, toInodeTransferRecord } from './inode-records.js';
 import { checkMovableAcrossNameservices } from './move-checks.js';

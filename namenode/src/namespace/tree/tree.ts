@@ -18,6 +18,7 @@ import { decodeInode } from '../rows/records.js';
 import type { StringTable } from '../rows/string-table.js';
 import { SnapshotManager } from '../snapshots/snapshot-manager.js';
 import type { Authorizer } from './authorizer.js';
+import { BlockOffsetCache } from './block-offsets.js';
 
 export interface InodeTreeOptions {
   /** The number of directories that stay in memory. */
@@ -35,6 +36,7 @@ export class InodeTree {
   readonly isSnapshot: boolean = false;
   readonly keys = new RowKeyBuilder();
   acls = new AclRowDecoder();
+  blockOffsets = new BlockOffsetCache();
   readonly snapshots = new SnapshotManager();
   /** The source of the rows: the store, or the open transaction while a batch is applied. */
   store: StoreReader;
@@ -150,9 +152,9 @@ export class InodeTree {
     return inode?.id === id ? inode : undefined;
   }
 
-  /** True when the inode with this id is somewhere in the directory. */
-  isBelow(id: number, directory: Directory): boolean {
-    for (let at = this.byId(id)?.parent; at; at = at.parent) if (at === directory) return true;
+  /** True when the inode with this id is somewhere in the directory with the id `directoryId`. */
+  isBelow(id: number, directoryId: number): boolean {
+    for (let at = this.byId(id)?.parent; at; at = at.parent) if (at.id === directoryId) return true;
     return false;
   }
 
@@ -235,6 +237,7 @@ export class InodeTree {
     this.freeSlots.length = 0;
     this.cachedRoot = undefined;
     this.acls = new AclRowDecoder();
+    this.blockOffsets = new BlockOffsetCache();
   }
 
   /**

@@ -11,7 +11,7 @@ import { type Directory, InodeKind } from '../../inodes/inode.js';
 import { NO_SNAPSHOT_SPANS } from '../../inodes/snapshot-spans.js';
 import { checkSuperuser } from '../../permissions/permissions.js';
 import { findEntryToUndelete, resolveRelativePath, undeleteNeedsSubtreeCheck } from '../../reads/deleted-entries.js';
-import { listZones } from '../../reads/encryption-zones.js';
+import { zonesAfter } from '../../reads/encryption-zones.js';
 import type { Refusal } from '../../refusal.js';
 import { TablePrefix } from '../../rows/keys.js';
 import { isBeingReencrypted, zoneOf } from '../../tree/encryption.js';
@@ -91,8 +91,10 @@ function checkZone(
 
 /** Resumes the re-encryptions that the leader stopped when their zones were deleted. */
 function resumeReencryptions(view: NamespaceBatchView): void {
-  for (const { root } of listZones(view.tree, 0, Number.POSITIVE_INFINITY, isBeingReencrypted).zones)
-    view.setRow(view.tree.keys.ofInode(TablePrefix.REENCRYPTIONS, root.id), new Uint8Array(0), NO_SNAPSHOT_SPANS);
+  for (const zone of zonesAfter(view.tree, 0)) {
+    if (zone === undefined || !isBeingReencrypted(zone)) continue;
+    view.setRow(view.tree.keys.ofInode(TablePrefix.REENCRYPTIONS, zone.root.id), new Uint8Array(0), NO_SNAPSHOT_SPANS);
+  }
 }
 
 /** Permanently removes retained entries, like a delete without retention. Returns the number that still existed. */

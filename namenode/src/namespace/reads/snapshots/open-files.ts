@@ -1,5 +1,4 @@
 import { isFailure } from '@rfs/base/failure';
-import type { Directory } from '../../inodes/inode.js';
 import type { Caller } from '../../permissions/caller.js';
 import { checkOwner } from '../../permissions/permissions.js';
 import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
@@ -10,11 +9,4 @@ export function ownedSnapshottableId(tree: InodeTree, caller: Caller, path: stri
   const resolved = resolvePath(tree, caller, path, PathResolutionMode.CHANGE);
   if (isFailure(resolved) || checkOwner(tree.names, caller, resolved) !== undefined) return undefined;
   return resolved.last !== undefined && tree.snapshots.isRoot(resolved.last.id) ? resolved.last.id : undefined;
-}
-
-/** True if the inode exists, and is anywhere below the directory. */
-export function isBelow(tree: InodeTree, inodeId: number, directoryId: number): boolean {
-  let above: Directory | null | undefined = tree.byId(inodeId)?.parent;
-  while (above && above.id !== directoryId) above = above.parent;
-  return Boolean(above);
 }

@@ -3,11 +3,21 @@ import { pushAll } from '@rfs/base/collections';
 import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
+import { countDescendants } from '../../permissions/subtree-check.js';
 import type { Refusal } from '../../refusal.js';
 import { entryNameInRowKey, idInRowKey, TablePrefix } from '../../rows/keys.js';
-import { findEntriesCreatedBetween, visitRowsInSteps } from '../../snapshots/new-entries.js';
-import { rowVersionBySnapshotKey, snapshotNumberInKey } from '../../snapshots/row-versions.js';
+import { hasMoreRowsThan, visitRowsInSteps } from '../../rows/table-walk.js';
+import { findEntriesCreatedBetween } from '../../snapshots/new-entries.js';
+import {
+  rowKeyOfVersion,
+  rowVersionBySnapshotKey,
+  rowVersionKey,
+  snapshotNumberInKey,
+  snapshotNumberOfRowVersion,
+} from '../../snapshots/row-versions.js';
 import { rowKeyToString } from '../../snapshots/snapshot-rows.js';
+import { walkSubtreeHistory } from '../../snapshots/subtree-history.js';
+import { sortInSteps } from './sort-in-steps.js';
 import { isDirectory, type NamedInode, type RelativePathComponents, type TreeAtSnapshot } from './tree-version.js';
 
 /** The tables with attributes of inodes, and the flags of inodes that have rows there. */
@@ -50,7 +60,8 @@ export interface DiffDeletedEntry extends NamedInode {
 /**
  * Compares two states of a tree (DirectorySnapshottableFeature.computeDiff). The cost depends on the number of changes
  * in between, and on the directories that contain them, but not on the size of the tree: every row that differs was
- * kept for a snapshot since the earlier state.
+ * kept for a snapshot since the earlier state. If the whole namespace has more such rows than the tree has inodes, the
+ * tree is walked instead, so changes elsewhere never cost more than the tree itself.
  */
 export class SnapshotDiffComputation {
   /** The result after all steps, starting with the topmost path. */
@@ -104,8 +115,15 @@ export class SnapshotDiffComputation {
 
   private *run(store: StoreReader, from: number, to: number): Generator<void, void> {
     this.touched.add(this.top);
-    yield* this.loadVersions(store, from, to);
-    yield* this.findTouched(store, from, to);
+    const tops = [this.earlier.inode(this.top), this.later.inode(this.top)];
+    const inodeCount = Math.max(...tops.map((top) => (isDirectory(top) ? countDescendants(top) : 0)));
+    const begin = Uint8Array.from(rowVersionBySnapshotKey(from));
+    const end = Uint8Array.from(rowVersionBySnapshotKey(to));
+    if (yield* hasMoreRowsThan(store, begin, end, inodeCount)) yield* this.findTouchedInTree(store, from, to);
+    else {
+      yield* this.loadVersions(store, begin, to, Math.min(inodeCount, MAX_KNOWN_KEYS));
+      yield* this.touchRows(store, begin, end, (key) => key.subarray(ROW_KEY_AT));
+    }
     let entryCount = 0;
     for (const id of this.touched) {
       entryCount += this.compareInode(id);
@@ -116,51 +134,67 @@ export class SnapshotDiffComputation {
     };
     const made = { after: this.earlier.lastInodeId, upTo: this.later.lastInodeId };
     if (this.names.size > 0) yield* findEntriesCreatedBetween(store, this.names, entryCount, made, note);
-    for (const id of this.names.keys()) this.touched.add(id);
+    for (const id of this.names.keys()) {
+      this.touched.add(id);
+      yield;
+    }
     const found: DiffModifiedEntry[] = [];
     for (const id of this.touched) {
       const change = yield* this.compare(id);
       if (change !== undefined) found.push(change);
     }
-    pushAll(
-      this.changes,
-      found.sort((a, b) => inOrder(a.path, b.path)),
-    );
+    pushAll(this.changes, yield* sortInSteps(found, (a, b) => compareDiffPaths(a.path, b.path)));
   }
 
-  /** Loads the keys of the rows that are preserved for each state, unless there are too many to hold in memory. */
-  private *loadVersions(store: StoreReader, from: number, to: number): Generator<void, void> {
+  /** Loads the keys of the rows that are preserved for each state, unless there are more than `most`. */
+  private *loadVersions(store: StoreReader, begin: Uint8Array, to: number, most: number): Generator<void, void> {
     const forEarlier = new Map<string, number>();
     const forLater = new Map<string, number>();
-    const begin = Uint8Array.from(rowVersionBySnapshotKey(from));
+    let rows = 0;
     const learn = (key: Uint8Array): void => {
+      rows++;
       const text = rowKeyToString(key.subarray(ROW_KEY_AT));
       const number = snapshotNumberInKey(key);
       if (!forEarlier.has(text)) forEarlier.set(text, number);
       if (number >= to && !forLater.has(text)) forLater.set(text, number);
     };
     for (const _ of visitRowsInSteps(store, begin, Uint8Array.of(TablePrefix.VERSIONS_BY_SNAPSHOT + 1), learn)) {
-      if (forEarlier.size > MAX_KNOWN_KEYS) return;
+      if (rows > most) return;
       yield;
     }
     this.earlier.loadVersions(forEarlier);
     this.later.loadVersions(forLater);
   }
 
-  /** Reads all rows that were kept between the two states. */
-  private *findTouched(store: StoreReader, from: number, to: number): Generator<void, void> {
+  /** Finds the rows of the tree that were kept between the two states, and the inodes whose attributes may differ. */
+  private findTouchedInTree(store: StoreReader, from: number, to: number): Generator<void, void> {
+    const keptBetween = (key: Uint8Array): Uint8Array | undefined => {
+      const number = snapshotNumberOfRowVersion(key);
+      return number >= from && number < to ? rowKeyOfVersion(key) : undefined;
+    };
+    return walkSubtreeHistory(store, this.top, {
+      directory: (first, end) => this.touchRows(store, rowVersionKey(first), rowVersionKey(end), keptBetween),
+      entry: ({ id, flags }) => {
+        if ((flags & ATTRIBUTE_FLAGS) !== 0) this.touched.add(id);
+        return [];
+      },
+    });
+  }
+
+  /** Reads the keys from `begin` on and before `end`. `rowKeyIn` returns the key of the row that may have changed. */
+  private *touchRows(
+    store: StoreReader,
+    begin: Uint8Array,
+    end: Uint8Array,
+    rowKeyIn: (key: Uint8Array) => Uint8Array | undefined,
+  ): Generator<void, void> {
     const rows: Buffer[] = [];
     const keep = (key: Uint8Array): void => {
-      rows.push(Buffer.from(key.subarray(ROW_KEY_AT)));
+      const row = rowKeyIn(key);
+      if (row !== undefined) rows.push(Buffer.from(row));
     };
-    for (const _ of visitRowsInSteps(
-      store,
-      Uint8Array.from(rowVersionBySnapshotKey(from)),
-      rowVersionBySnapshotKey(to),
-      keep,
-    )) {
-      for (const row of rows) this.touch(row);
-      rows.length = 0;
+    for (const _ of visitRowsInSteps(store, begin, end, keep)) {
+      for (const row of rows.splice(0)) this.touch(row);
       yield;
     }
   }
@@ -270,7 +304,7 @@ export class SnapshotDiffComputation {
 
   /** Checks each name that may belong to a different inode in the later state. */
   private *compareEntries(id: number, created: DiffCreatedEntry[], deleted: DiffDeletedEntry[]): Generator<void, void> {
-    for (const name of [...(this.names.get(id) ?? [])].sort(compareUtf8)) {
+    for (const name of yield* sortInSteps([...(this.names.get(id) ?? [])], compareUtf8)) {
       const before = this.earlier.idAt(id, name);
       const after = this.later.idAt(id, name);
       if (before !== after) {
@@ -314,7 +348,7 @@ function isSame(a: Inode, b: Inode): boolean {
 }
 
 /** Sorts higher paths first, then by names (SnapshotDiffInfo.INODE_COMPARATOR). */
-function inOrder(a: RelativePathComponents, b: RelativePathComponents): number {
+export function compareDiffPaths(a: RelativePathComponents, b: RelativePathComponents): number {
   if (a.length !== b.length) return a.length - b.length;
   for (let i = 0; i < a.length; i++) {
     const order = compareUtf8(a[i] as string, b[i] as string);

@@ -111,10 +111,14 @@ function truncatedSpace(present: Copy, snapshots: readonly Copy[], spaces: Reado
   return bytes;
 }
 
-function keptBelow(tree: InodeTree, path: string): Sums {
+/** @param inodeCount the size that the subtree is taken to have, which decides whether it is walked */
+function keptBelow(tree: InodeTree, path: string, inodeCount?: number): Sums {
   const summary = getContentSummary(tree, tree.store, root, path) as ContentSummary;
   if (summary.snapshots === undefined) return nothing();
-  const kept = new SnapshotOnlyContentSummary(tree.store, summary.snapshots);
+  const kept = new SnapshotOnlyContentSummary(tree.store, {
+    ...summary.snapshots,
+    inodeCount: inodeCount ?? summary.snapshots.inodeCount,
+  });
   while (!kept.step());
   const { lengthBytes, fileCount, directoryCount, spaceBytes, truncatedSpaceBytes } = kept;
   return { lengthBytes, fileCount, directoryCount, spaceBytes, truncatedSpaceBytes };
@@ -151,6 +155,22 @@ test('entries that only snapshots still have are counted like in a walk through 
         truncatedSpace(new Copy(tree, path, path), all, spacesOfKeptBlocks(tree));
       for (const { path, gone } of [...roots, { path: '/', gone: sumOf(roots.map(({ gone }) => gone)) }])
         assert.deepEqual(keptBelow(tree, path), { ...gone, truncatedSpaceBytes: truncatedBelow(path) }, path);
+    }),
+    { numRuns: 150, includeErrorInReport: true },
+  );
+});
+
+test('the summary of every directory is the same from a walk of its subtree as from all row versions', () => {
+  const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 80, size: 'max' });
+  fc.assert(
+    fc.property(steps, (some) => {
+      const harness = harnessWithTwoSnapshots();
+      for (const one of some) runSnapshotTestStep(harness, one);
+      const { tree } = harness.machine;
+      for (const id of new Copy(tree, '/', '/').directories.keys()) {
+        const path = pathOf(tree.byId(id) as Directory);
+        assert.deepEqual(keptBelow(tree, path, -1), keptBelow(tree, path, Number.POSITIVE_INFINITY), path);
+      }
     }),
     { numRuns: 150, includeErrorInReport: true },
   );

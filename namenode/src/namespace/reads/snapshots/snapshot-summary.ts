@@ -1,12 +1,14 @@
 import { ByteReader } from '@rfs/base/bytes';
+import { binarySearchFirst } from '@rfs/base/collections';
 import type { StoreReader } from '@rfs/base/store';
 import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import { type Directory, type File, InodeKind } from '../../inodes/inode.js';
 import { totalLengthBytes, totalSpaceConsumed } from '../../inodes/length-and-space-totals.js';
 import { snapshotOnlySpace, spaceConsumedOf } from '../../inodes/usage.js';
+import { countDescendants } from '../../permissions/subtree-check.js';
 import { idInRowKey, RowKeyBuilder, TablePrefix, tableKeyBounds } from '../../rows/keys.js';
 import { decodeInode, decodeInodeId } from '../../rows/records.js';
-import { visitRowsInSteps } from '../../snapshots/new-entries.js';
+import { hasMoreRowsThan, visitRowsInSteps } from '../../rows/table-walk.js';
 import {
   blockIdInRow,
   decodeRowVersion,
@@ -16,6 +18,8 @@ import {
 } from '../../snapshots/row-versions.js';
 import { findSnapshotOnlyBlock } from '../../snapshots/snapshot-blocks.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
+import { walkSubtreeHistory } from '../../snapshots/subtree-history.js';
+import { snapshottableDirectoriesBelow } from '../../tree/snapshottable.js';
 import type { InodeTree } from '../../tree/tree.js';
 import { TreeAtSnapshot } from './tree-version.js';
 
@@ -44,6 +48,8 @@ export interface SnapshotContentScopes {
   /** The inode whose totals are computed. */
   readonly top: number;
   readonly isFile: boolean;
+  /** The number of inodes below it. */
+  readonly inodeCount: number;
   /**
    * All snapshots, by the ids of their directories. A truncated file may have been moved here from any of them.
    */
@@ -55,7 +61,8 @@ export interface SnapshotContentScopes {
 /**
  * Totals of everything that was deleted from a directory, or moved out of it, and is still in snapshots
  * (DirectoryWithSnapshotFeature.computeContentSummary4Snapshot). Each file is counted once, however many snapshots
- * contain it. The cost depends on the number of changes since the first snapshot.
+ * contain it. It reads the row versions of the whole namespace if they are fewer than the inodes of the subtree, and
+ * otherwise walks the subtree. So changes elsewhere never cost more than the subtree itself.
  */
 export class SnapshotOnlyContentSummary {
   lengthBytes = 0;
@@ -92,17 +99,27 @@ export class SnapshotOnlyContentSummary {
   }
 
   private *run(): Generator<void, void> {
-    const { top, isFile, topByRoot } = this.scopes;
-    if (isFile) {
-      const { keys } = this;
-      yield* this.findGone(keys.from(TablePrefix.BLOCKS, top), keys.to(TablePrefix.BLOCKS, top), (block) =>
-        this.addBlock(block),
-      );
-      return;
+    const { top, isFile, inodeCount } = this.scopes;
+    if (isFile) return yield* this.addBlocksOf(top);
+    const [entries, blocks] = [tableKeyBounds(TablePrefix.ENTRIES), tableKeyBounds(TablePrefix.BLOCKS)];
+    for (const [from, to] of [entries, blocks]) {
+      if (!(yield* hasMoreRowsThan(this.store, rowVersionKey(from), rowVersionKey(to), inodeCount))) continue;
+      return yield* walkSubtreeHistory(this.store, top, {
+        directory: (first, end) => this.addEntries(first, end),
+        entry: ({ id, kind }, isCurrent) => (isCurrent && kind === InodeKind.FILE ? this.addBlocksOf(id) : []),
+      });
     }
-    if (topByRoot.size > 0)
-      yield* this.findGone(...tableKeyBounds(TablePrefix.ENTRIES), (entry) => this.addEntry(entry));
-    yield* this.findGone(...tableKeyBounds(TablePrefix.BLOCKS), (block) => this.addBlock(block));
+    yield* this.addEntries(...entries);
+    yield* this.findGone(...blocks, (block) => this.addBlock(block));
+  }
+
+  private *addEntries(from: Uint8Array, to: Uint8Array): Generator<void, void> {
+    if (this.scopes.topByRoot.size > 0) yield* this.findGone(from, to, (entry) => this.addEntry(entry));
+  }
+
+  private addBlocksOf(file: number): Generator<void, void> {
+    const [from, to] = [this.keys.from(TablePrefix.BLOCKS, file), this.keys.to(TablePrefix.BLOCKS, file)];
+    return this.findGone(from, to, (block) => this.addBlock(block));
   }
 
   /** Passes to `add` every inode or block that is no longer under its key after the last snapshot that has it there. */
@@ -140,9 +157,9 @@ export class SnapshotOnlyContentSummary {
     this.numberBefore = number;
     for (const { root, after, upTo } of seen.toReversed()) {
       if (key[0] === TablePrefix.ENTRIES && !this.scopes.topByRoot.has(root)) continue;
-      const from = Math.max(after, older);
-      const snapshot = this.scopes.byRoot.get(root)?.findLast((one) => one.number > from && one.number <= upTo);
-      if (snapshot === undefined) continue;
+      const some = this.scopes.byRoot.get(root) ?? [];
+      const snapshot = some[binarySearchFirst(some, (one) => one.number > upTo) - 1];
+      if (snapshot === undefined || snapshot.number <= Math.max(after, older)) continue;
       const id = this.idIn(key, row);
       // A deleted snapshot passes its versions to the one before it, also those of inodes that did not exist then.
       const isNewer = key[0] === TablePrefix.ENTRIES && id > snapshot.lastInodeId;
@@ -192,7 +209,8 @@ export class SnapshotOnlyContentSummary {
   /** The state of the directory's next snapshot, or the current state. */
   private versionAfter(root: number, number: number): TreeAtSnapshot {
     const top = this.scopes.topByRoot.get(root) as number;
-    const next = this.scopes.byRoot.get(root)?.find((snapshot) => snapshot.number > number);
+    const some = this.scopes.byRoot.get(root) ?? [];
+    const next = some[binarySearchFirst(some, (snapshot) => snapshot.number > number)];
     const key = `${root} ${next?.number}`;
     let moment = this.moments.get(key);
     if (moment === undefined) {
@@ -219,8 +237,8 @@ export function snapshotContentScopes(tree: InodeTree, inode: Directory | File):
   const topByRoot = enclosingOrEnclosed(tree, inode);
   // The truncated blocks of a file that was moved here are in the totals for quotas.
   if (topByRoot.size === 0 && snapshotOnlySpace(isFile ? (inode.parent as Directory) : inode) === 0) return undefined;
-  const byRoot = new Map(Array.from(snapshots.roots(), (id) => [id, [...snapshots.of(id)]]));
-  return { top: inode.id, isFile, byRoot, topByRoot };
+  const inodeCount = isFile ? 0 : countDescendants(inode);
+  return { top: inode.id, isFile, inodeCount, byRoot: snapshots.frozen(), topByRoot };
 }
 
 /** The directory with snapshots at or above an inode, otherwise those below it; see `topByRoot`. */
@@ -230,6 +248,7 @@ function enclosingOrEnclosed(tree: InodeTree, inode: Directory | File): Map<numb
     if (snapshots.of(at.id).length > 0) return new Map([[at.id, inode.id]]);
   const topByRoot = new Map<number, number>();
   if (inode.kind === InodeKind.FILE) return topByRoot;
-  for (const id of snapshots.roots()) if (snapshots.of(id).length > 0 && tree.isBelow(id, inode)) topByRoot.set(id, id);
+  for (const { id } of snapshottableDirectoriesBelow(tree, inode))
+    if (snapshots.of(id).length > 0) topByRoot.set(id, id);
   return topByRoot;
 }

@@ -1,8 +1,9 @@
 import { ByteReader } from '@rfs/base/bytes';
+import { binarySearchFirst } from '@rfs/base/collections';
 import { isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
 import { Directory, DOT_SNAPSHOT_ID, type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
-import { RowKeyBuilder, TablePrefix } from '../../rows/keys.js';
+import { entryNameInRowKey, RowKeyBuilder, TablePrefix } from '../../rows/keys.js';
 import { decodeInode } from '../../rows/records.js';
 import {
   findSnapshotQuotaOwner,
@@ -11,8 +12,8 @@ import {
 } from '../../snapshots/quota-owner.js';
 import { blockIdInRow } from '../../snapshots/row-versions.js';
 import { snapshotQuotaOwnerOfBlock } from '../../snapshots/snapshot-blocks.js';
-import type { Snapshot } from '../../snapshots/snapshot-manager.js';
-import { StoreViewAtSnapshot } from '../../snapshots/snapshot-rows.js';
+import type { Snapshot, SnapshotManager } from '../../snapshots/snapshot-manager.js';
+import { type PausingStoreReader, StoreViewAtSnapshot } from '../../snapshots/snapshot-rows.js';
 import { aclOf } from '../../tree/attributes.js';
 import { parsePath } from '../../tree/path.js';
 import { InodeTree } from '../../tree/tree.js';
@@ -44,11 +45,12 @@ class SnapshotTree extends InodeTree {
 
   /** `snapshot` is the one that the path leads into; undefined for a path that ends before that. */
   constructor(live: InodeTree, top: Directory, snapshot: Snapshot | undefined) {
-    super(new DotSnapshotRows(live.store, live.snapshots.of(top.id), snapshot), live.names, {
+    super(new DotSnapshotRows(live, top.id, snapshot), live.names, {
       maxDirectories: MAX_DIRECTORIES,
     });
     this.live = live;
     this.authorizer = live.authorizer;
+    this.blockOffsets = live.blockOffsets;
     this.top = top;
     this.topThen = asItWas(live, top, snapshot ?? live.snapshots.of(top.id).at(-1));
     this.entry = new Directory(DOT_SNAPSHOT_ID, top, DOT_SNAPSHOT, 0o777, top.owner, top.group, 0);
@@ -122,19 +124,20 @@ function asItWas(live: InodeTree, top: Directory, snapshot: Snapshot | undefined
 }
 
 /** The rows of a snapshot. The snapshots themselves are the entries of `.snapshot`. */
-class DotSnapshotRows implements StoreReader {
-  private readonly snapshots: readonly Snapshot[];
+class DotSnapshotRows implements PausingStoreReader {
+  private readonly snapshots: SnapshotManager;
+  private readonly root: number;
   private readonly past: StoreReader;
   private readonly keys = new RowKeyBuilder();
 
-  constructor(store: StoreReader, snapshots: readonly Snapshot[], snapshot: Snapshot | undefined) {
+  constructor({ store, snapshots }: InodeTree, root: number, snapshot: Snapshot | undefined) {
     this.snapshots = snapshots;
+    this.root = root;
     this.past = snapshot === undefined ? store : new StoreViewAtSnapshot(store, snapshot);
   }
 
   get(key: Uint8Array): Uint8Array | undefined {
-    if (!this.isEntry(key)) return this.past.get(key);
-    return this.snapshots.find(({ name }) => Buffer.compare(this.keys.entry(DOT_SNAPSHOT_ID, name), key) === 0)?.row;
+    return this.isEntry(key) ? this.snapshots.find(this.root, entryNameInRowKey(key))?.row : this.past.get(key);
   }
 
   range(
@@ -147,14 +150,24 @@ class DotSnapshotRows implements StoreReader {
       this.past.range(from, to, visit, reverse);
       return;
     }
-    const rows = this.snapshots.map(({ name, row }) => ({
-      key: Buffer.from(this.keys.entry(DOT_SNAPSHOT_ID, name)),
-      row,
-    }));
-    rows.sort((a, b) => Buffer.compare(a.key, b.key));
-    for (const { key, row } of rows) {
-      if (Buffer.compare(key, from) >= 0 && Buffer.compare(key, to) < 0 && !visit(key, row)) return;
+    const sorted = this.snapshots.sortedByName(this.root);
+    const keyOf = ({ name }: Snapshot): Uint8Array => this.keys.entry(DOT_SNAPSHOT_ID, name);
+    const placeOf = (key: Uint8Array): number =>
+      binarySearchFirst(sorted, (each) => Buffer.compare(keyOf(each), key) >= 0);
+    for (let at = placeOf(from), end = placeOf(to); at < end; at++) {
+      const snapshot = sorted[at] as Snapshot;
+      if (!visit(keyOf(snapshot), snapshot.row)) return;
     }
+  }
+
+  rangeOrPause(
+    from: Uint8Array,
+    to: Uint8Array,
+    visit: (key: Uint8Array, value: Uint8Array) => boolean,
+  ): Uint8Array | undefined {
+    if (this.past instanceof StoreViewAtSnapshot && !this.isEntry(from)) return this.past.rangeOrPause(from, to, visit);
+    this.range(from, to, visit);
+    return undefined;
   }
 
   private isEntry(key: Uint8Array): boolean {
