@@ -21,7 +21,7 @@ import { GroupMapping } from '@rfs/protocol/users';
 import { MetaSaveDirectory } from '../admin/index.js';
 import { BlockManager, DEFAULT_BLOCK_MANAGER_CONFIG } from '../blocks/index.js';
 import { CallerResolver } from '../clients/caller-resolver.js';
-import type { KeyProvider } from '../clients/index.js';
+import type { AskBlockLength, KeyProvider } from '../clients/index.js';
 import type { LeaseTable } from '../clients/leases/lease-table.js';
 import type { LinearizableReadSink, ProposalSink, RaftGroup, RaftMemberInfo } from '../consensus/replicator/index.js';
 import { HostManager } from '../datanodes/hosts/host-manager.js';
@@ -36,6 +36,7 @@ import {
   CURRENT_RELEASE_LOG_VERSIONS,
   HOT_STORAGE_POLICY,
   LogCommandEncoder,
+  type NamespaceLimits,
   NEWEST_LOG_VERSION,
   type ReleaseLogVersions,
   StateMachine,
@@ -120,6 +121,17 @@ export interface TestNameservice {
   readonly control?: ControllerRpcDeps | undefined;
 }
 
+/** What a test that observes the work of namenodes supplies in place of the defaults. */
+export interface TestNamenodeParts {
+  readonly clock: VirtualClock;
+  readonly defer: (action: () => void) => void;
+  /** Returns the empty store of the namenode with this id. */
+  readonly storeOf: (id: number) => MemoryStore;
+  readonly maxCachedDirectories: number;
+  readonly limits: NamespaceLimits;
+  readonly askBlockLength: AskBlockLength;
+}
+
 const NO_LINKS: FederationLinks = {
   call: (_member, _method, _request, done) => done(failure('ConnectException', 'there is one nameservice')),
   close: () => undefined,
@@ -160,13 +172,14 @@ export class TestNamenodeGroup {
     keyProvider?: KeyProvider,
     config = TEST_SERVICE_CONFIG,
     nameservice?: TestNameservice,
+    parts?: TestNamenodeParts,
   ) {
-    this.clock = nameservice?.clock ?? new VirtualClock();
+    this.clock = (nameservice ?? parts)?.clock ?? new VirtualClock();
     this.nameservice = nameservice;
     this.config = config;
     this.keyProvider = keyProvider;
     this.permissionsEnabled = permissionsEnabled;
-    for (let id = 1; id <= 3; id++) this.nodes.push(new TestGroupNamenode(this, id, id === starting, release));
+    for (let id = 1; id <= 3; id++) this.nodes.push(new TestGroupNamenode(this, id, id === starting, release, parts));
     const first = this.node(1);
     this.elect(first);
     const header = { timeMs: this.clock.nowMs(), user: 'root', groups: [], superuser: true, callId: -1 };
@@ -259,7 +272,13 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
   private readonly underWay = new Map<ForwardCallback, number>();
   readonly services: Services;
 
-  constructor(cluster: TestNamenodeGroup, self: number, starts: boolean, release: ReleaseLogVersions) {
+  constructor(
+    cluster: TestNamenodeGroup,
+    self: number,
+    starts: boolean,
+    release: ReleaseLogVersions,
+    parts?: TestNamenodeParts,
+  ) {
     const { clock, permissionsEnabled } = cluster;
     this.known = NEWEST_LOG_VERSION;
     this.cluster = cluster;
@@ -270,8 +289,11 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
     );
     this.blocks.endRebuild(0 as GenerationStamp);
     if (!starts) this.blocks.setManualSafeMode(false);
-    const store = new VerifiedStore(new MemoryStore());
-    this.machine = new StateMachine(store, this.blocks.events, { release });
+    const store = new VerifiedStore(parts?.storeOf(self) ?? new MemoryStore());
+    this.machine = new StateMachine(store, this.blocks.events, {
+      release,
+      ...(parts && { maxCachedDirectories: parts.maxCachedDirectories }),
+    });
     const { machine, blocks } = this;
     const groups = new GroupMapping('root=supergroup;alice=staff', (_user, done) => done([]), clock, 1e6);
     this.services = new Services({
@@ -284,13 +306,14 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
       log: this,
       logger: silentLogger,
       clock,
-      defer: (action) => action(),
+      defer: parts?.defer ?? ((action) => action()),
       config: cluster.config,
-      limits: machine.limits,
+      limits: parts?.limits ?? machine.limits,
+      ...(parts && { askBlockLength: parts.askBlockLength }),
       hostName: `nn${self}`,
       callers: new CallerResolver(groups, { owner: 'root', supergroup: 'supergroup', permissionsEnabled }),
       hosts: new HostManager(blocks, clock, async () => EMPTY_HOST_LISTS),
-      metaFiles: new MetaSaveDirectory(new SimulatedDisk(), '/logs'),
+      metaFiles: new MetaSaveDirectory(new SimulatedDisk(parts && { schedule: parts.defer }), '/logs'),
       saveNamespace: (done) => store.whenDurable(done),
       openReader: () => new InThreadBackupReader(() => store.snapshot(), 256),
       keyProvider: cluster.keyProvider,

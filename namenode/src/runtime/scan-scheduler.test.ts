@@ -24,7 +24,7 @@ function start(t: TestContext) {
     await promisify(store.close).call(store);
     rmSync(directory, { recursive: true });
   });
-  const machine = { snapshot: () => store.snapshot(), reloads: 0, misses: new RowMissScope() };
+  const machine = { tree: { store }, snapshot: () => store.snapshot(), reloads: 0, misses: new RowMissScope() };
   // So much time passes that each turn has one step.
   let nowMs = 0;
   const clock = { monotonicMs: () => (nowMs += 3) } as Clock;
@@ -71,6 +71,18 @@ test('more scans can be queued than LMDB has reader slots, and each scan sees on
     responses,
     texts.map((text) => `${text} ${text}`),
   );
+});
+
+test('a scan that ends in its first time slice takes no snapshot of the store', (t) => {
+  const { machine, step, scans } = start(t);
+  const snapshot = t.mock.method(machine, 'snapshot');
+  const work = t.mock.fn(() => true);
+  scans.addSnapshotScan(
+    () => ({ step: work }),
+    ({ message }) => assert.fail(message),
+  );
+  step();
+  assert.deepEqual([work.mock.callCount(), snapshot.mock.callCount()], [1, 0]);
 });
 
 test('a scan restarts when the content of the store was replaced', async (t) => {

@@ -18,7 +18,9 @@ const SLICING = { sliceMs: 1, concurrency: 8 };
 /** The scheduler as the handlers of calls see it. */
 export type ClientScanScheduler = Pick<ScanScheduler, 'addForClient' | 'addSnapshotScan'>;
 
-type Source = Pick<StateMachine, 'snapshot' | 'reloads' | 'misses'>;
+type Source = Pick<StateMachine, 'snapshot' | 'reloads' | 'misses'> & {
+  readonly tree: { readonly store: StoreReader };
+};
 /** Creates the work of a snapshot scan. Called while `store` has the same rows as the machine's tree. */
 type Begin = (store: StoreReader) => TimeSlicedWork;
 
@@ -28,20 +30,22 @@ type Begin = (store: StoreReader) => TimeSlicedWork;
  */
 export class ScanScheduler extends CooperativeScheduler {
   private readonly machine: Source;
+  private readonly sliceClock: Clock;
 
   constructor(machine: Source, clock: Clock, defer: (action: () => void) => void, logger: Pick<Logger, 'error'>) {
     super(machine.misses, clock, defer, logger, SLICING);
     this.machine = machine;
+    this.sliceClock = clock;
   }
 
   /**
-   * Adds work that reads one state of the namespace, while changes continue. The work gets its store snapshot when it
-   * reaches the head of the queue, because each open snapshot needs memory and one of LMDB's few reader slots. If the
+   * Adds work that reads one state of the namespace, while changes continue. The work gets a store snapshot only if it
+   * outlasts its first time slice, because each one copies the write buffer and needs one of LMDB's few reader slots. If the
    * namespace is replaced by a Raft snapshot from the leader, the work begins again. `refuse` and `user` are those of
    * `addForClient`.
    */
   addSnapshotScan(begin: Begin, refuse: (refusal: Failure) => void, user?: string): void {
-    const work = new SnapshotScan(this.machine, begin);
+    const work = new SnapshotScan(this.machine, this.sliceClock, begin);
     this.addForClient(
       work,
       (refusal) => {
@@ -55,29 +59,43 @@ export class ScanScheduler extends CooperativeScheduler {
 
 class SnapshotScan implements TimeSlicedWork {
   private readonly machine: Source;
+  private readonly clock: Clock;
   private readonly begin: Begin;
-  private store: StoreSnapshot | undefined;
+  private snapshot: StoreSnapshot | undefined;
   private work: TimeSlicedWork | undefined;
   private reloads = 0;
+  /** The current rows during the first slice, in which nothing can change them, and afterwards their snapshot. */
+  private readonly rows: StoreReader = {
+    get: (key) => (this.snapshot ?? this.machine.tree.store).get(key),
+    range: (...range) => (this.snapshot ?? this.machine.tree.store).range(...range),
+  };
 
-  constructor(machine: Source, begin: Begin) {
+  constructor(machine: Source, clock: Clock, begin: Begin) {
     this.machine = machine;
+    this.clock = clock;
     this.begin = begin;
   }
 
   step(): boolean {
-    if (this.work === undefined || this.reloads !== this.machine.reloads) {
-      this.close();
-      this.reloads = this.machine.reloads;
-      this.store = this.machine.snapshot();
-      this.work = this.begin(this.store);
-    }
+    if (this.work === undefined || this.reloads !== this.machine.reloads) return this.runFirstSlice();
     const isDone = this.work.step() === true;
     if (isDone) this.close();
     return isDone;
   }
 
   close(): void {
-    this.store?.close();
+    this.snapshot?.close();
+    this.snapshot = undefined;
+  }
+
+  private runFirstSlice(): boolean {
+    this.close();
+    this.reloads = this.machine.reloads;
+    this.work = this.begin(this.rows);
+    const endMs = this.clock.monotonicMs() + SLICING.sliceMs;
+    do if (this.work.step() === true) return true;
+    while (this.clock.monotonicMs() < endMs);
+    this.snapshot = this.machine.snapshot();
+    return false;
   }
 }

@@ -6,11 +6,8 @@ import type { TimeSlicedWork } from '../../runtime/index.js';
 import { computeBlockHealth } from '../fsck/block-health.js';
 import { formatMetaSaveDatanode } from './datanode-line.js';
 
-/**
- * The number of slots of the block map that one step checks. It takes well under a millisecond while few blocks are
- * waiting.
- */
-const SLOTS_PER_STEP = 2000;
+/** The number of slots of the block map that one step checks. Each waiting block needs a lookup of its file. */
+const SLOTS_PER_STEP = 200;
 /** The maximum number of blocks that are listed for a datanode that must delete them. */
 const NAMED_DELETIONS = 10_000;
 

@@ -19,7 +19,7 @@ import {
   revocationsSince,
   type StateMachine,
 } from '../../namespace/index.js';
-import { CommandReplySink, type Proposer } from '../../runtime/index.js';
+import { type ClientScanScheduler, CommandReplySink, type Proposer, runInSlices } from '../../runtime/index.js';
 import type { CallDeclarations } from '../call-declaration.js';
 import { emptyResponse } from '../single-command-call.js';
 import { checkTokenNames, type TokenConfig, type TokenSigner } from './signer.js';
@@ -29,6 +29,7 @@ export interface TokenDeps {
   readonly clock: Clock;
   readonly proposer: Proposer;
   readonly signer: TokenSigner;
+  readonly scans: ClientScanScheduler;
   readonly config: { readonly tokens: TokenConfig };
   /** The short name of a Kerberos principal. */
   readonly shortName: (principal: string) => string;
@@ -168,8 +169,14 @@ export const delegationTokenCalls = {
     route: 'COORDINATED',
     target: 'ROOT',
     audit: 'NONE',
-    handler: ({ machine }, request, _context, _caller, sink) =>
-      sink.reply({ revocations: revocationsSince(machine.tree.store, request.sinceMs) }),
+    handler: ({ machine, scans }, request, _context, caller, sink) =>
+      runInSlices(
+        scans,
+        revocationsSince(machine.tree.store, request.sinceMs),
+        (revocations) => sink.reply({ revocations }),
+        (refusal) => sink.fail(refusal),
+        caller.user,
+      ),
   },
 } satisfies CallDeclarations<TokenDeps>;
 

@@ -51,7 +51,9 @@ export function rowVersionKey(key: Uint8Array): Uint8Array {
 
 /** The lowest key after all versions of the row `key`. */
 export function keyAfterRowVersions(key: Uint8Array): Uint8Array {
-  return Uint8Array.of(...rowVersionKey(key), 1);
+  const after = Buffer.alloc(HEAD_BYTES + key.length + 1, 1);
+  after.set(rowVersionKey(key));
+  return after;
 }
 
 /** The row's own key, from the key under which it is kept. */

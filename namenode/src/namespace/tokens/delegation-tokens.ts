@@ -4,6 +4,7 @@ import type { StoreReader, StoreWriter } from '@rfs/base/store';
 import { EVERY_USER } from '@rfs/protocol/attributes';
 import { TokenOwnerRecord, TokenRecord } from '../../generated/command.js';
 import { TablePrefix } from '../rows/keys.js';
+import { visitRowsInSteps } from '../rows/table-walk.js';
 
 /** The longest name of a token's owner, renewer or real user, in UTF-16 units. As UTF-8 it fits into a key. */
 export const MAX_TOKEN_NAME_LENGTH = 160;
@@ -53,14 +54,19 @@ export function revokeUserCredentials(writer: StoreWriter, user: string, timeMs:
   putOwner(writer, user, { ...row, revokedAtMs });
 }
 
-/** The users who were last revoked at or after `sinceMs`, oldest first. */
-export function revocationsSince(store: StoreReader, sinceMs: number): { user: string; revokedAtMs: number }[] {
+/**
+ * The users who were last revoked at or after `sinceMs`, oldest first. Each `yield` ends a step. A user who is revoked
+ * again in between may be listed twice.
+ */
+export function* revocationsSince(
+  store: StoreReader,
+  sinceMs: number,
+): Generator<void, { user: string; revokedAtMs: number }[]> {
   const found: { user: string; revokedAtMs: number }[] = [];
   const from = revocationKey(Number.isSafeInteger(sinceMs) ? Math.max(0, sinceMs) : 0, '');
-  store.range(from, Uint8Array.of(TablePrefix.REVOCATIONS + 1), (key) => {
+  yield* visitRowsInSteps(store, from, Uint8Array.of(TablePrefix.REVOCATIONS + 1), (key) => {
     const bytes = Buffer.from(key);
     found.push({ user: bytes.toString('utf8', 9), revokedAtMs: Number(bytes.readBigUInt64BE(1)) });
-    return true;
   });
   return found;
 }

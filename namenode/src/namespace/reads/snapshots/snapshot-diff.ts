@@ -1,5 +1,5 @@
 import { compareUtf8 } from '@rfs/base/bytes';
-import { pushAll } from '@rfs/base/collections';
+import { maxOf, pushAll } from '@rfs/base/collections';
 import type { StoreReader } from '@rfs/base/store';
 import { failure } from '@rfs/protocol/exceptions';
 import { type Inode, InodeFlag, InodeKind } from '../../inodes/inode.js';
@@ -116,7 +116,7 @@ export class SnapshotDiffComputation {
   private *run(store: StoreReader, from: number, to: number): Generator<void, void> {
     this.touched.add(this.top);
     const tops = [this.earlier.inode(this.top), this.later.inode(this.top)];
-    const inodeCount = Math.max(...tops.map((top) => (isDirectory(top) ? countDescendants(top) : 0)));
+    const inodeCount = maxOf(tops.map((top) => (isDirectory(top) ? countDescendants(top) : 0)));
     const begin = Uint8Array.from(rowVersionBySnapshotKey(from));
     const end = Uint8Array.from(rowVersionBySnapshotKey(to));
     if (yield* hasMoreRowsThan(store, begin, end, inodeCount)) yield* this.findTouchedInTree(store, from, to);

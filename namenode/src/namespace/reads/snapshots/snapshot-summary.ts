@@ -25,6 +25,8 @@ import { TreeAtSnapshot } from './tree-version.js';
 
 /** No inode and no block has this id. */
 const NOTHING = 0;
+/** PERF: a walk through this many inodes costs less than a range over a whole table, which searches the write buffer. */
+const FEW_INODES = 32;
 
 /**
  * The value that some snapshots saw under one key: a directory entry, or a block of a file. The versions of one key are
@@ -101,16 +103,24 @@ export class SnapshotOnlyContentSummary {
   private *run(): Generator<void, void> {
     const { top, isFile, inodeCount } = this.scopes;
     if (isFile) return yield* this.addBlocksOf(top);
-    const [entries, blocks] = [tableKeyBounds(TablePrefix.ENTRIES), tableKeyBounds(TablePrefix.BLOCKS)];
-    for (const [from, to] of [entries, blocks]) {
-      if (!(yield* hasMoreRowsThan(this.store, rowVersionKey(from), rowVersionKey(to), inodeCount))) continue;
-      return yield* walkSubtreeHistory(this.store, top, {
-        directory: (first, end) => this.addEntries(first, end),
-        entry: ({ id, kind }, isCurrent) => (isCurrent && kind === InodeKind.FILE ? this.addBlocksOf(id) : []),
-      });
+    if (yield* this.hasFewerVersionsThan(inodeCount)) {
+      yield* this.addEntries(...tableKeyBounds(TablePrefix.ENTRIES));
+      return yield* this.findGone(...tableKeyBounds(TablePrefix.BLOCKS), (block) => this.addBlock(block));
     }
-    yield* this.addEntries(...entries);
-    yield* this.findGone(...blocks, (block) => this.addBlock(block));
+    yield* walkSubtreeHistory(this.store, top, {
+      directory: (from, to) => this.addEntries(from, to),
+      entry: ({ id, kind }, isCurrent) => (isCurrent && kind === InodeKind.FILE ? this.addBlocksOf(id) : []),
+    });
+  }
+
+  /** True if reading the row versions of all entries and blocks costs less than a walk through this many inodes. */
+  private *hasFewerVersionsThan(inodeCount: number): Generator<void, boolean> {
+    if (inodeCount <= FEW_INODES) return false;
+    for (const table of [TablePrefix.ENTRIES, TablePrefix.BLOCKS]) {
+      const [from, to] = tableKeyBounds(table);
+      if (yield* hasMoreRowsThan(this.store, rowVersionKey(from), rowVersionKey(to), inodeCount)) return false;
+    }
+    return true;
   }
 
   private *addEntries(from: Uint8Array, to: Uint8Array): Generator<void, void> {

@@ -4,6 +4,7 @@ import { isFailure } from '@rfs/base/failure';
 import { NamespaceHarness, type TestUserName, testCallerOf } from '../../harness.fixture.js';
 import { CommandKind, getFileInfo } from '../../index.js';
 import { dumpSubtree, runSnapshotTestStep } from '../../snapshots/copies.fixture.js';
+import { getListing, type Listing } from '../listing.js';
 import { liveOrSnapshotTreeAt } from './snapshot-tree.js';
 
 test('a snapshot can be entered by users who could enter its directory when it was made', () => {
@@ -77,4 +78,29 @@ test('a name that is too long to exist is not found in a snapshot', () => {
     const path = `/a/.snapshot/s/${'x'.repeat(length)}`;
     assert.equal(getFileInfo(liveOrSnapshotTreeAt(harness.machine.tree, path), testCallerOf('alice'), path), undefined);
   }
+});
+
+test('each of many snapshots lists its own version of entries that change all the time', () => {
+  const harness = NamespaceHarness.made();
+  const root = testCallerOf('root');
+  runSnapshotTestStep(harness, { op: 'mkdirs', path: '/a' });
+  runSnapshotTestStep(harness, { op: 'allow', path: '/a' });
+  const listed = (path: string) => {
+    const { entries } = getListing(liveOrSnapshotTreeAt(harness.machine.tree, path), root, path, '') as Listing;
+    return entries.map(({ name, id }) => `${name} ${id}`);
+  };
+  const expected = Array.from({ length: 30 }, (_, number) => {
+    // Some names begin with others, and they change at different rates.
+    for (let i = 0; i < 120; i++) {
+      if (number % (1 + (i % 5)) !== 0) continue;
+      const path = `/a/${i}`;
+      runSnapshotTestStep(harness, (number + i) % 7 === 0 ? { op: 'delete', path } : { op: 'write', path, blocks: 0 });
+    }
+    harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/a', name: `s${number}` });
+    return listed('/a');
+  });
+  assert.deepEqual(
+    expected.map((_, number) => listed(`/a/.snapshot/s${number}`)),
+    expected,
+  );
 });
