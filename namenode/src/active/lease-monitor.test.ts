@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { BlockId } from '@rfs/base/ids';
+import type { BlockId, InodeId } from '@rfs/base/ids';
 import { StorageType } from '../blocks/index.js';
 import { type TestGroupNamenode, TestNamenodeGroup } from '../node/group.fixture.js';
+import type { TimeSlicedWork } from '../runtime/index.js';
+import { LeaseMonitor } from './lease-monitor.js';
 
 const RECHECK_MS = 2000;
 const HARD_LIMIT_MS = 1_200_000;
@@ -136,4 +138,38 @@ test('storages that a writer has invented for its pipeline do not reach the name
   assert.equal(node.call('updatePipeline', { clientName: 'writer', oldBlock, ...pipeline }, asRoot).refusal, undefined);
   const isKnown = (storageId: string) => node.machine.tree.names.hasStorage({ datanodeUuid: 'dn1', storageId });
   assert.deepEqual(storageIDs.map(isKnown), [true, false]);
+});
+
+test('a check of many lease holders runs in steps, and spares a file whose lease is renewed in between', (t) => {
+  const { clock, nodes } = new TestNamenodeGroup();
+  const node = nodes[0] as TestGroupNamenode;
+  const { machine, blocks, leases, services } = node;
+  const { leaseManager } = services.clients;
+  const ids = Array.from({ length: 2500 }, (_, i) => (1e6 + i) as InodeId);
+  for (const id of ids) {
+    machine.leases.set(id, `client${id}`);
+    leases.renew(`client${id}`, -2 * HARD_LIMIT_MS);
+  }
+  const release = t.mock.method(leaseManager, 'release', () => undefined);
+  const checked = t.mock.method(leases, 'softExpired');
+  const queue: TimeSlicedWork[] = [];
+  const scans = { add: (work: TimeSlicedWork) => queue.push(work) };
+  const monitor = new LeaseMonitor({
+    machine,
+    blocks,
+    proposer: services.runtime.proposer,
+    leases,
+    leaseManager,
+    scans,
+    clock,
+  });
+  monitor.check();
+  monitor.check();
+  assert.deepEqual([checked.mock.callCount(), queue.length], [1000, 1]);
+  leases.renew(`client${ids[0]}`, clock.monotonicMs());
+  while (!queue[0]?.step());
+  assert.deepEqual(
+    release.mock.calls.map(({ arguments: [id] }) => id),
+    ids.slice(1, 1000),
+  );
 });

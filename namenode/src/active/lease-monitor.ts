@@ -1,8 +1,9 @@
 import type { Clock } from '@rfs/base/env';
+import type { InodeId } from '@rfs/base/ids';
 import type { BlockManager } from '../blocks/index.js';
 import { type LeaseManager, type LeaseTable, NAMENODE_LEASE_HOLDER } from '../clients/index.js';
 import type { StateMachine } from '../namespace/index.js';
-import type { Proposer } from '../runtime/index.js';
+import type { CooperativeScheduler, Proposer, Steps } from '../runtime/index.js';
 import { RoundRobinSelector } from './round-robin.js';
 
 /**
@@ -10,6 +11,8 @@ import { RoundRobinSelector } from './round-robin.js';
  * As many block recoveries may be repeated.
  */
 const MAX_RELEASES_PER_CHECK = 1000;
+/** Each open file can have its own lease holder. */
+const HOLDERS_PER_STEP = 1000;
 
 export interface LeaseMonitorDeps {
   readonly machine: StateMachine;
@@ -17,6 +20,7 @@ export interface LeaseMonitorDeps {
   readonly proposer: Proposer;
   readonly leases: LeaseTable;
   readonly leaseManager: LeaseManager;
+  readonly scans: Pick<CooperativeScheduler, 'add'>;
   readonly clock: Clock;
 }
 
@@ -24,8 +28,10 @@ export interface LeaseMonitorDeps {
 export class LeaseMonitor {
   private readonly deps: LeaseMonitorDeps;
   /** Some files can never be closed, so abandoned files and those with failed recoveries are chosen round-robin. */
-  private readonly abandoned = new RoundRobinSelector<number>(MAX_RELEASES_PER_CHECK);
+  private readonly abandoned = new RoundRobinSelector<InodeId>(MAX_RELEASES_PER_CHECK);
   private readonly failed = new RoundRobinSelector<number>(MAX_RELEASES_PER_CHECK);
+  /** The check that continues in time slices. */
+  private running: Steps<void> | undefined;
 
   constructor(deps: LeaseMonitorDeps) {
     this.deps = deps;
@@ -33,34 +39,57 @@ export class LeaseMonitor {
 
   /** Renews all leases when this node becomes the leader (LeaseManager.renewAllLeases). */
   renewAllLeases(): void {
+    this.running = undefined;
     this.deps.leases.clear();
     this.deps.leaseManager.softExpired = new Set();
   }
 
   /** Starts the recoveries that are due. Runs every dfs.namenode.lease-recheck-interval-ms. */
   check(): void {
-    const { machine, blocks, leases, leaseManager, proposer, clock } = this.deps;
+    const { blocks, leases, proposer, scans } = this.deps;
     // Only a leader expires the renewal times, so a former one would keep them forever.
     if (!proposer.leading) leases.clear();
-    // A recovery would leave out the datanodes that have not registered yet.
-    if (!proposer.leading || blocks.safeMode.startup) return;
+    if (this.running !== undefined) return;
+    const steps = this.checkInSteps();
+    this.running = steps;
+    const step = (): boolean => {
+      if (this.running !== steps) return true;
+      // A recovery would leave out the datanodes that have not registered yet.
+      if (!proposer.leading || blocks.safeMode.startup || steps.next().done) this.running = undefined;
+      return this.running === undefined;
+    };
+    if (!step()) scans.add({ step });
+  }
+
+  private *checkInSteps(): Steps<void> {
+    const { machine, blocks, leases, leaseManager, clock } = this.deps;
     const nowMs = clock.monotonicMs();
+    const isAbandoned = (holder: string | undefined): boolean =>
+      holder !== undefined && (holder === NAMENODE_LEASE_HOLDER || leases.hardExpired(holder, nowMs));
     const soft = new Set<string>();
-    const holders = new Set(machine.leases.allHolders());
     const expired: string[] = [];
-    for (const holder of holders) {
+    let count = 0;
+    for (const holder of machine.leases.allHolders()) {
       if (leases.softExpired(holder, nowMs)) soft.add(holder);
-      if (holder !== NAMENODE_LEASE_HOLDER && leases.hardExpired(holder, nowMs)) expired.push(holder);
+      if (holder !== NAMENODE_LEASE_HOLDER && isAbandoned(holder)) expired.push(holder);
+      if (++count % HOLDERS_PER_STEP === 0) yield;
     }
     // The files that the namenode itself holds come last. Some of them stay open until a datanode comes back.
     expired.push(NAMENODE_LEASE_HOLDER);
-    const abandoned = this.abandoned.next(expired.flatMap((holder) => [...machine.leases.filesOf(holder)]));
-    const failed = this.failed.next(blocks.recoveriesToRepeat(nowMs));
+    const chosen = yield* this.abandoned.next(this.filesOf(expired));
+    const failed = yield* this.failed.next([blocks.recoveriesToRepeat(nowMs)]);
+    // Between the steps, a lease may have been renewed, or another client may have opened the file.
+    const abandoned = chosen.filter((inode) => isAbandoned(machine.leases.holderOf(inode)));
     // A file whose rows a remote store cannot supply now is left for a later check.
     for (const inode of new Set([...abandoned, ...failed])) machine.misses.orMiss(() => leaseManager.release(inode));
     for (const each of blocks.recoveriesWithoutDatanodes().slice(0, MAX_RELEASES_PER_CHECK))
       leaseManager.closeWithoutReplicas(each);
     leaseManager.softExpired = soft;
-    leases.forgetIdle(holders, nowMs);
+    for (const _ of leases.forgetIdle((holder) => machine.leases.fileCountOf(holder) > 0, nowMs))
+      if (++count % HOLDERS_PER_STEP === 0) yield;
+  }
+
+  private *filesOf(holders: readonly string[]): Iterable<Iterable<InodeId>> {
+    for (const holder of holders) yield this.deps.machine.leases.filesOf(holder);
   }
 }

@@ -25,7 +25,7 @@ test('only idle lease holders are removed', () => {
   const leases = new LeaseTable(limits);
   leases.renew('open', 0);
   leases.renew('idle', 0);
-  leases.forgetIdle(new Set(['open']), 2_000_000);
+  Array.from(leases.forgetIdle((holder) => holder === 'open', 2_000_000));
   assert.equal(leases.hardExpired('open', 2_000_000), true);
   assert.equal(leases.hardExpired('idle', 2_000_000), false);
 });

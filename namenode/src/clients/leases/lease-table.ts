@@ -43,11 +43,12 @@ export class LeaseTable {
 
   /**
    * Removes holders that have no open files and have not renewed for longer than the hard limit. This limits the size
-   * of the table.
+   * of the table. It yields after each holder.
    */
-  forgetIdle(holdersWithOpenFiles: ReadonlySet<string>, nowMs: number): void {
+  *forgetIdle(hasOpenFiles: (holder: string) => boolean, nowMs: number): Generator<void, void> {
     for (const [holder, seenMs] of this.renewedMs) {
-      if (nowMs - seenMs > this.limits.hardMs && !holdersWithOpenFiles.has(holder)) this.renewedMs.delete(holder);
+      if (nowMs - seenMs > this.limits.hardMs && !hasOpenFiles(holder)) this.renewedMs.delete(holder);
+      yield;
     }
   }
 

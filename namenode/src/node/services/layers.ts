@@ -311,7 +311,7 @@ export function createActiveLayer(
   { leases, leaseManager, edeks }: Pick<ClientLayer, 'leases' | 'leaseManager' | 'edeks'>,
 ): ActiveLayer {
   const { machine, blocks, group, clock, logger, config } = deps;
-  const leaseMonitor = new LeaseMonitor({ machine, blocks, proposer, leases, leaseManager, clock });
+  const leaseMonitor = new LeaseMonitor({ machine, blocks, proposer, leases, leaseManager, scans, clock });
   const purger = new DeletedTreePurger(machine, blocks.safeMode, proposer, clock, config.purgeEntries);
   const reencrypter = edeks && new Reencrypter({ machine, proposer, edeks, clock, logger }, config.reencryptionEntries);
   const { blockSizeBytes } = config;
