@@ -27,7 +27,7 @@ function setUp(settings: Partial<TrashSettings> = {}) {
   };
   const emptiers = group.nodes.map((node) => {
     const deps = {
-      service: node.service,
+      service: node.services.calls.queued,
       group: node,
       machine: node.machine,
       clock,
