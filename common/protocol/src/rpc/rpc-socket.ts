@@ -7,7 +7,9 @@ import {
   connectTls,
   type ListeningPort,
   type Network,
+  socketDescriptorOf,
 } from '@rfs/base/network';
+import { sendNonBlocking } from '@rfs/base/system';
 import { explainTlsError, type RpcTlsOptions, TlsAcceptor } from './tls.js';
 
 /** One TCP connection. This interface is all that the rest of this directory knows about the network. */
@@ -18,7 +20,8 @@ export interface RpcSocket {
   /** True when TLS has proven that the other end is a member of the cluster. Valid from the first bytes on. */
   readonly isMember: boolean;
   /**
-   * Sends `bytes`, which must not change until `done` is called. After an error, `closed` is called instead of `done`.
+   * Sends `bytes`, which must not change until `done` is called. That may happen before this returns. After an error,
+   * `closed` is called instead of `done`.
    */
   write(bytes: Uint8Array, done: () => void): void;
   /** Stops reading. Data on its way may still arrive. */
@@ -173,9 +176,25 @@ class TcpRpcSocket implements DialedRpcSocket {
   }
 
   write(bytes: Uint8Array, done: () => void): void {
-    this.socket.write(bytes, (error) => {
+    const sentBytes = this.sendDirectly(bytes);
+    if (sentBytes === bytes.length) {
+      done();
+      return;
+    }
+    this.socket.write(sentBytes === 0 ? bytes : bytes.subarray(sentBytes), (error) => {
       if (!error) done();
     });
+  }
+
+  /**
+   * Gives the kernel as many bytes as it takes at once, and returns their number. PERF: a write to the stream costs a
+   * request object and a tick, as much again as the system call.
+   */
+  private sendDirectly(bytes: Uint8Array): number {
+    const { socket } = this;
+    if (socket instanceof TLSSocket || socket.connecting || !socket.writable || socket.writableLength > 0) return 0;
+    const descriptor = socketDescriptorOf(socket);
+    return descriptor < 0 ? 0 : sendNonBlocking(descriptor, bytes);
   }
 
   pause(): void {
