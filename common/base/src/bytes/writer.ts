@@ -8,6 +8,13 @@ const TWO_56 = 2 ** 56;
 const KEPT_VIEWS = 256;
 /** PERF: up to this length, a loop is faster than a call of the engine's own function. */
 const COPIED_BYTES = 16;
+/** PERF: `charCodeAt` is slow here, because it meets all of V8's kinds of strings. */
+const LOOPED_CHARS = 8;
+
+/** A method that every Buffer of Node.js has, but that its types do not declare. `write` ends in it. */
+interface Writes extends Buffer {
+  utf8Write(text: string, offset: number, maxBytes: number): number;
+}
 
 /**
  * Appends numbers, strings and protobuf values to a buffer that grows. It can be reused: `reset` starts again in the
@@ -143,7 +150,7 @@ export class ByteWriter {
     this.ensure(length * 3);
     const buffer = this.buffer;
     const start = this.offset;
-    if (length <= 48) {
+    if (length <= LOOPED_CHARS) {
       let at = start;
       let i = 0;
       for (; i < length; i++) {
@@ -156,7 +163,7 @@ export class ByteWriter {
         return length;
       }
     }
-    const written = buffer.write(text, start, 'utf8');
+    const written = (buffer as Writes).utf8Write(text, start, length * 3);
     this.offset = start + written;
     return written;
   }

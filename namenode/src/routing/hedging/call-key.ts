@@ -28,12 +28,16 @@ export function hedgedCallKeyOf(
   writer.int32(context.retryCount);
   writer.int32(context.retryCount === 0 ? 0 : context.callId);
   (protocols.client.methods[method].request as Codec<unknown>).encode(writer, request);
-  const { buffer, offset } = writer;
+  const { offset } = writer;
+  // The padding completes the last word.
+  writer.uint32(0);
+  const { view } = writer;
   let high = seed.high ^ offset;
   let low = seed.low ^ offset;
-  for (let at = 0; at < offset; at++) {
-    high = mix(high, buffer[at] as number, HIGH_MULTIPLIER);
-    low = mix(low, buffer[at] as number, LOW_MULTIPLIER);
+  for (let at = 0; at < offset; at += 4) {
+    const word = view.getInt32(at);
+    high = mix(mix(high, word >>> 16, HIGH_MULTIPLIER), word & 0xffff, HIGH_MULTIPLIER);
+    low = mix(mix(low, word & 0xffff, LOW_MULTIPLIER), word >>> 16, LOW_MULTIPLIER);
   }
   return { high, low };
 }
