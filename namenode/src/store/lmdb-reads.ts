@@ -1,5 +1,5 @@
 import { ScratchBuffer } from '@rfs/base/bytes';
-import type { StoreCorruption } from '@rfs/base/store';
+import { catchStoreCorruption, type StoreCorruption } from '@rfs/base/store';
 import type { Transaction } from 'lmdb';
 import { damagedRowError, isRowChecksumValid } from './integrity/row-checksum.js';
 import type { StoreEngineReader } from './integrity/verified-store.js';
@@ -45,8 +45,13 @@ type Visit = (key: Uint8Array, value: Uint8Array) => boolean;
 export class LmdbReader implements StoreEngineReader {
   database: LmdbNativeDatabase;
   buffer: WriteBuffer;
-  /** PERF: a command looks up a new key several times. This must be cleared when the rows on disk change. */
-  protected lastAbsent: Uint8Array | undefined;
+  /** PERF: a command looks up a new key several times. */
+  private lastAbsent: Uint8Array | undefined;
+  /**
+   * By the first byte of a key: a bound that no key of that table on disk exceeds. PERF: ids grow, so most new keys are
+   * above it.
+   */
+  private tableEnds: (Uint8Array | undefined)[] = [];
   private readonly absentBytes = new ScratchBuffer();
   private readonly values = new SharedValues();
   private readonly scope: { transaction: Transaction } | undefined;
@@ -61,21 +66,48 @@ export class LmdbReader implements StoreEngineReader {
   get(key: Uint8Array): Uint8Array | undefined {
     const value = this.buffer.get(key);
     if (value !== undefined) return value ?? undefined;
-    if (this.isLastAbsent(key)) return undefined;
+    if (this.isKnownAbsent(key)) return undefined;
+    let stored: Buffer | undefined;
     try {
-      return this.values.view(this.database.getBinaryFast(key, this.scope));
+      stored = this.database.getBinaryFast(key, this.scope);
     } catch (error) {
       throw classifyLmdbError(error as Error);
     }
+    if (stored === undefined) this.tableEnds[key[0]!] ??= this.readTableEnd(key[0]!);
+    return this.values.view(stored);
   }
 
   confirmAbsent(key: Uint8Array): void {
-    if (this.isLastAbsent(key) || this.buffer.get(key) !== undefined) return;
+    if (this.isKnownAbsent(key) || this.buffer.get(key) !== undefined) return;
     if (this.confirmNeighbour(key, false) || this.confirmNeighbour(key, true)) throw misplaced(key);
     this.lastAbsent = this.absentBytes.copy(key, 0, key.length);
   }
 
-  private isLastAbsent(key: Uint8Array): boolean {
+  /** Must be called when the rows on disk have changed. */
+  protected forgetAbsentKeys(): void {
+    this.lastAbsent = undefined;
+    this.tableEnds = [];
+  }
+
+  /**
+   * The last key on disk before the next table, if the rows on both sides of that gap are intact. Otherwise the start
+   * of the next table, so that the damage fails only the reads that need those rows.
+   */
+  private readTableEnd(table: number): Uint8Array {
+    const next = Uint8Array.of(table + 1);
+    const read = (): Uint8Array => {
+      let last: Uint8Array = Uint8Array.of(table);
+      this.confirmNeighbour(next, false);
+      this.confirmNeighbour(next, true, (key) => (last = Uint8Array.from(key)));
+      return last;
+    };
+    return catchStoreCorruption(read) ?? next;
+  }
+
+  /** True if the key is known not to be on disk. */
+  private isKnownAbsent(key: Uint8Array): boolean {
+    const end = this.tableEnds[key[0]!];
+    if (end !== undefined && compareKey(key, 0, key.length, end) > 0) return true;
     return this.lastAbsent?.length === key.length && compareKey(key, 0, key.length, this.lastAbsent) === 0;
   }
 
@@ -114,11 +146,12 @@ export class LmdbReader implements StoreEngineReader {
   }
 
   /** Verifies the nearest row on disk at `key` or in one direction from it. Returns true if that row has the key. */
-  private confirmNeighbour(key: Uint8Array, reverse: boolean): boolean {
+  private confirmNeighbour(key: Uint8Array, reverse: boolean, onFound?: (key: Uint8Array) => void): boolean {
     let order = 1;
     this.scan(key, reverse, 0, (found, value) => {
       if (!isRowChecksumValid(found, value)) throw damagedRowError(found);
       order = reverse ? Buffer.compare(key, found) : Buffer.compare(found, key);
+      onFound?.(found);
       return false;
     });
     if (order < 0) throw misplaced(key);

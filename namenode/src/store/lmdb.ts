@@ -234,7 +234,7 @@ class LmdbStore extends LmdbReader implements LocalStore {
     this.database = other.database;
     this.writer = new LmdbBackgroundWriter(this.database, this.flushOptions?.measureDisk);
     this.buffer = new WriteBuffer();
-    this.lastAbsent = undefined;
+    this.forgetAbsentKeys();
     this.failure = null;
     this.diskFullError = null;
     this.stopTimer();
@@ -301,7 +301,7 @@ class LmdbStore extends LmdbReader implements LocalStore {
     // This event loop iteration may have a read transaction that is too old to see the new rows.
     this.database.resetReadTxn();
     this.buffer.endFlush();
-    this.lastAbsent = undefined;
+    this.forgetAbsentKeys();
     this.diskFullError = null;
     this.notifyWaiters(false);
     this.maybeFlush();

@@ -67,3 +67,22 @@ test('a store that is being copied is closed after the copy', async (t) => {
   assert.equal(textAt(copy, 'row 1999')?.length, 10_000);
   await settled((done) => copy.close(done));
 });
+
+test('a key beyond the end of its table is found after a flush, and after an exchange', async (t) => {
+  const top = mkdtempSync(join(tmpdir(), 'rfs-exchange-'));
+  t.after(() => rmSync(top, { recursive: true, force: true }));
+  const source = openLmdbStore(join(top, 'source'));
+  source.write((writer) => writer.put(bytes('t9'), bytes('theirs')));
+  await settled((done) => source.close(done));
+
+  const store = openLmdbStore(join(top, 'own'));
+  for (const key of ['t1', 't2', 't3']) {
+    assert.equal(textAt(store, key), undefined);
+    store.write((writer) => writer.put(bytes(key), bytes('ours')));
+    await settled((done) => store.whenDurable(done));
+    assert.deepEqual([store.backlogBytes, textAt(store, 't9'), textAt(store, key)], [0, undefined, 'ours']);
+  }
+  await settled((done) => store.exchange(openLmdbStore(join(top, 'source')), done));
+  assert.equal(textAt(store, 't9'), 'theirs');
+  await settled((done) => store.close(done));
+});

@@ -1,3 +1,5 @@
+import { endianness } from 'node:os';
+import { ByteWriter } from '@rfs/base/bytes';
 import { StoreCorruption } from '@rfs/base/store';
 import { Xxh64 } from './xxh64.js';
 
@@ -7,7 +9,10 @@ export const ROW_CHECKSUM_BYTES = 6;
 const KEY_LENGTH_BYTES = 2;
 
 let xxh64: Xxh64 | undefined;
-const hashBytes = new DataView(new ArrayBuffer(8));
+/** PERF: unlike a DataView, a typed array takes the hash without allocating a BigInt. */
+const hash = new BigInt64Array(1);
+const hashWords = new Uint32Array(hash.buffer);
+const LOW_WORD = endianness() === 'LE' ? 0 : 1;
 
 /**
  * The low 48 bits of XXH64, with seed 0, over the length of the key as a big-endian u16, the key, and the first
@@ -22,8 +27,8 @@ export function rowChecksum(key: Uint8Array, value: Uint8Array, valueBytes = val
   input[1] = key.length;
   input.set(key, KEY_LENGTH_BYTES);
   input.set(value, valueAt);
-  hashBytes.setBigInt64(0, xxh64.hash(valueAt + valueBytes));
-  return hashBytes.getUint16(2) * 2 ** 32 + hashBytes.getUint32(4);
+  hash[0] = xxh64.hash(valueAt + valueBytes);
+  return (hashWords[1 - LOW_WORD]! & 0xffff) * 2 ** 32 + hashWords[LOW_WORD]!;
 }
 
 /** The big-endian number in the last `ROW_CHECKSUM_BYTES` bytes. */
@@ -34,14 +39,21 @@ export function readRowChecksum(bytes: Uint8Array): number {
   return checksum;
 }
 
-/** The stored form of a value, in new memory or at the start of `memory` if it fits there. */
-export function appendRowChecksum(key: Uint8Array, value: Uint8Array, memory?: Buffer): Buffer {
-  const length = value.length + ROW_CHECKSUM_BYTES;
-  const stored =
-    memory !== undefined && length <= memory.length ? memory.subarray(0, length) : Buffer.allocUnsafe(length);
-  stored.set(value);
-  stored.writeUIntBE(rowChecksum(key, value), value.length, ROW_CHECKSUM_BYTES);
-  return stored;
+/**
+ * The stored form of a value.
+ * @param writer is reset, and holds the result. By default it has new memory
+ */
+export function appendRowChecksum(
+  key: Uint8Array,
+  value: Uint8Array,
+  writer = new ByteWriter(value.length + ROW_CHECKSUM_BYTES),
+): Buffer {
+  const checksum = rowChecksum(key, value);
+  writer.reset();
+  writer.bytes(value);
+  writer.uint16(checksum / 2 ** 32);
+  writer.uint32(checksum);
+  return writer.written();
 }
 
 /** True if a stored value and its key match their checksum. */

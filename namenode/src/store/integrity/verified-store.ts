@@ -1,4 +1,5 @@
 import { AssertionFailure } from '@rfs/base/assert';
+import { ByteWriter } from '@rfs/base/bytes';
 import { asLocalFault } from '@rfs/base/failure';
 import {
   type RowMissScope,
@@ -119,7 +120,7 @@ export class VerifiedStore<Engine extends Store & StoreEngineReader = Store> imp
   /** The number of rows that were added ahead of a scrub, less those that were deleted there. */
   rowsAddedAhead = 0;
   private readonly reader: VerifiedReader;
-  private readonly memory = Buffer.allocUnsafeSlow(64 << 10);
+  private readonly memory = new ByteWriter(64 << 10);
   private transaction: StoreWriter | undefined;
   /** The digest with the changes of the running transaction. */
   private pendingDigest = 0;

@@ -42,6 +42,8 @@ export class WriteBufferRowSet {
   private words = new Int32Array(this.bytes.buffer);
   private numbers = new Float64Array(this.bytes.buffer);
   private values = new Uint8Array(FIRST_BYTES);
+  /** PERF: reading `buffer` of a typed array is a call into V8. */
+  private valuesMemory = this.values.buffer;
   private valuesAddress = memoryAddressOf(this.values);
   /**
    * A hash table by the hash of the key. A slot contains the key's mark and, in the low bits, the row's position
@@ -64,7 +66,7 @@ export class WriteBufferRowSet {
   value(row: number): Buffer | null {
     if (this.isDeleted(row)) return null;
     const pointer = this.pointerOf(row);
-    return view(this.values, this.valueAt(pointer), this.words[pointer * 2 - 1]!);
+    return Buffer.from(this.valuesMemory, this.valueAt(pointer), this.words[pointer * 2 - 1]!);
   }
 
   /**
@@ -161,7 +163,7 @@ export class WriteBufferRowSet {
     this.valuesEnd = other.valuesEnd;
     this.slots = other.slots.slice();
     this.useBytes(other.bytes.slice(0, other.end));
-    this.values = other.values.slice(0, other.valuesEnd);
+    this.useValues(other.values.slice(0, other.valuesEnd));
     // The rows still point into the original, and reads use only their distance from its start.
     this.valuesAddress = other.valuesAddress;
   }
@@ -190,7 +192,7 @@ export class WriteBufferRowSet {
   }
 
   key(row: number): Buffer {
-    return view(this.bytes, row + HEAD_BYTES, this.words[(row >> 2) + 2]!);
+    return Buffer.from(this.bytes.buffer, row + HEAD_BYTES, this.words[(row >> 2) + 2]!);
   }
 
   /** A hash of the first bytes of a row's key. */
@@ -302,6 +304,7 @@ export class WriteBufferRowSet {
 
   private useValues(values: Uint8Array<ArrayBuffer>): void {
     this.values = values;
+    this.valuesMemory = values.buffer;
     this.valuesAddress = memoryAddressOf(values);
   }
 }
@@ -337,10 +340,6 @@ function grown(bytes: Uint8Array, used: number, needed: number): Uint8Array<Arra
 function copy(from: Uint8Array, to: Uint8Array, at: number): void {
   if (from.length > COPIED_BY_LOOP) to.set(from, at);
   else for (let i = 0; i < from.length; i++) to[at + i] = from[i]!;
-}
-
-function view(bytes: Uint8Array<ArrayBuffer>, from: number, length: number): Buffer {
-  return Buffer.from(bytes.buffer, from, length);
 }
 
 /** The values that rows had before a transaction, in the order in which it changed them. */
