@@ -253,6 +253,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
   /** If true, this namenode applies nothing. */
   lags = false;
   hasLease = true;
+  readonly journalWriteMs = 0;
   isMember = true;
   /** The newest version of the log's rules that its program knows; undefined while it does not respond. */
   known: number | undefined;

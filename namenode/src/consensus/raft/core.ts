@@ -184,9 +184,12 @@ export class RaftCore {
     for (let i = 0; i < count; i++) this.tickOnce(this.member);
   }
 
-  /** Processes a message. The messages in `RaftReady.messagesAfterSave` that this member sends to itself come here too. */
-  step(message: RaftMessage): void {
-    handleRaftMessage(this.member, message);
+  /**
+   * Processes a message. The messages in `RaftReady.messagesAfterSave` that this member sends to itself come here too.
+   * @param isLeased for a ReadIndex request: true if the clock shows that the lease from `leaseTick` is still valid
+   */
+  step(message: RaftMessage, isLeased = false): void {
+    handleRaftMessage(this.member, message, isLeased);
   }
 
   /**
@@ -230,11 +233,12 @@ export class RaftCore {
    * Requests the index that a linearizable read must wait for. The result is a `ReadIndexState` with `context`. No result
    * arrives if leadership or messages are lost, or if no majority responds within two election timeouts. Returns false
    * if there is no leader.
+   * @param isLeased see `step`
    */
-  readIndex(context: number): boolean {
+  readIndex(context: number, isLeased = false): boolean {
     const { member } = this;
     if (member.role === 'leader') {
-      onReadIndex(member, context, member.self);
+      onReadIndex(member, context, member.self, isLeased);
       return true;
     }
     if (member.leader === NO_PEER) return false;

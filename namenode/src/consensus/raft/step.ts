@@ -4,13 +4,13 @@ import { onRequestVote, onRequestVoteReply, startTransferElection } from './elec
 import { onAppendEntries, onInstallSnapshot, onRaftHeartbeat } from './follower.js';
 import { onAppendEntriesReply, onRaftHeartbeatReply } from './leader.js';
 import type { RaftMessage } from './messages.js';
-import { onReadIndex } from './reads/read-index.js';
+import { onReadIndex, onReadIndexReply } from './reads/read-index.js';
 import { onLogRecoveryReply, onLogRecoveryRequest, requestLogEnds } from './recovery.js';
 import type { RaftState } from './state.js';
 import { NO_PEER, type PeerId } from './types.js';
 
 /** Compares the term of a message with the member's, and passes the message to the code for its type. */
-export function handleRaftMessage(member: RaftState, message: RaftMessage): void {
+export function handleRaftMessage(member: RaftState, message: RaftMessage, isLeased: boolean): void {
   assert(message.to === member.self, `a message for ${message.to} arrived at ${member.self}`);
   const { recovery } = member;
   if (message.type === 'recovery') onLogRecoveryRequest(member, message);
@@ -19,7 +19,7 @@ export function handleRaftMessage(member: RaftState, message: RaftMessage): void
     // The leader may have joined the group by one of the lost entries.
     if (message.type === 'heartbeat') requestLogEnds(member, [message.from]);
   } else if (message.term < member.term) handleLowerTerm(member, message);
-  else if (message.term === member.term || handleHigherTerm(member, message)) dispatch(member, message);
+  else if (message.term === member.term || handleHigherTerm(member, message)) dispatch(member, message, isLeased);
 }
 
 /** Makes this member a follower in the message's later term. Returns false if the message must be ignored. */
@@ -58,7 +58,7 @@ function handleLowerTerm(member: RaftState, message: RaftMessage): void {
   }
 }
 
-function dispatch(member: RaftState, message: RaftMessage): void {
+function dispatch(member: RaftState, message: RaftMessage, isLeased: boolean): void {
   const leads = member.role === 'leader';
   switch (message.type) {
     case 'requestVote':
@@ -86,10 +86,10 @@ function dispatch(member: RaftState, message: RaftMessage): void {
       if (leads) onRaftHeartbeatReply(member, message);
       break;
     case 'readIndex':
-      if (leads) onReadIndex(member, message.context, message.from);
+      if (leads) onReadIndex(member, message.context, message.from, isLeased);
       break;
     case 'readIndexReply':
-      member.readStates.push({ context: message.context, index: message.index });
+      onReadIndexReply(member, message);
       break;
     case 'timeoutNow':
       if (!leads) startTransferElection(member);

@@ -227,3 +227,42 @@ test('a leader with a lease is not up to date until it has applied all committed
   assert.deepEqual(beforeApply, [{ leased: true, current: false }]);
   assert.equal(view.current, true);
 });
+
+test("a leader confirms a follower's read by its lease, and with a round of heartbeats once that has expired", () => {
+  const group = new SimulatedRaftGroup(VOTERS);
+  group.run(2000);
+  const leader = group.leader!;
+  const [follower, other] = group.followers as [ReplicatorHarness, ReplicatorHarness];
+  const messagesForRead = (): string[] => {
+    group.sent.length = 0;
+    const { readable } = read(follower);
+    group.settle();
+    assert.deepEqual(readable, [leader.replicator.committedIndex]);
+    return group.sent.map(({ type }) => type);
+  };
+  assert.deepEqual(messagesForRead(), ['readIndex', 'readIndexReply']);
+
+  for (const { replicator } of [follower, other]) group.down.add(replicator.self);
+  group.run((TEST_ELECTION_TICKS - 2) * TEST_RAFT_TICK_MS);
+  group.down.clear();
+  assert.deepEqual([leader.replicator.leading, leader.replicator.leased()], [true, false]);
+  assert.ok(messagesForRead().includes('heartbeatReply'));
+});
+
+test('a read at a follower does not wait for the commit of a later entry', () => {
+  const group = new SimulatedRaftGroup(VOTERS);
+  group.run(2000);
+  const leader = group.leader!;
+  const [follower, other] = group.followers as [ReplicatorHarness, ReplicatorHarness];
+  // The follower gets the entry, but misses the message that it is committed.
+  const receiveAll = follower.replicator.receiveAll.bind(follower.replicator);
+  follower.replicator.receiveAll = (messages) =>
+    receiveAll(messages.filter((message) => message.type !== 'appendEntries' || message.entries.length > 0));
+  group.down.add(other.replicator.self);
+  leader.replicator.propose(Buffer.from('a'), new ResponseRecorder().sink());
+  group.settle();
+  assert.equal(follower.replicator.committedIndex, leader.replicator.committedIndex - 1);
+  const { readable } = read(follower);
+  group.settle();
+  assert.deepEqual(readable, [leader.replicator.committedIndex]);
+});

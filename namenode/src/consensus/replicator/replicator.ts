@@ -54,6 +54,7 @@ import type { LinearizableReadSink, ProposalSink } from './types.js';
 
 /** The number of read contexts for one run of a member. Runs use different ranges, all below 2^53. */
 const READ_CONTEXTS = 2 ** 20;
+const AVERAGED_WRITES = 16;
 
 /**
  * Drives a proposal to its result on one member, using the Raft core, the journal and the apply loop. Proposals that
@@ -92,6 +93,8 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   readonly unfitPeers = new Set<PeerId>();
   /** While this text describes a conflict with another Raft group, all proposals are refused with it. */
   conflict: string | undefined;
+  /** See `RaftGroup.journalWriteMs`. */
+  journalWriteMs = 0;
 
   private constructor(options: ReplicatorOptions) {
     this.options = options;
@@ -345,7 +348,8 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     const { core } = this;
     if (this.isStopped || core === undefined) return;
     this.elections?.catchUp();
-    for (const message of messages) if (message.to === core.self) core.step(message);
+    for (const message of messages)
+      if (message.to === core.self) core.step(message, message.type === 'readIndex' && this.leased());
     this.processReady();
   }
 
@@ -420,6 +424,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   /** @inheritdoc JournalObserver */
   wrote(entryCount: number, bytes: number, durationMs: number): void {
     this.spaceGuard.checkSize();
+    this.journalWriteMs += (durationMs - this.journalWriteMs) / AVERAGED_WRITES;
     this.options.observer.journalWrote(entryCount, bytes, durationMs);
   }
 
@@ -566,7 +571,8 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     const core = this.core!;
     this.elections?.catchUp();
     if (!this.pendingAppends.inFlight && !this.proposals.propose(core)) this.scheduleFlush();
-    if (this.reads.hasNew && !core.readIndex(this.reads.close())) this.reads.refuseAll(notLeaderRefusal());
+    if (this.reads.hasNew && !core.readIndex(this.reads.close(), this.leased()))
+      this.reads.refuseAll(notLeaderRefusal());
     this.processReady();
   };
 

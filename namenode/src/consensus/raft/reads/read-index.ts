@@ -1,25 +1,36 @@
 import type { LogIndex, Term } from '@rfs/base/ids';
 import { quorumIndex } from '../membership/quorum.js';
+import type { ReadIndexReply } from '../messages.js';
 import type { RaftState } from '../state.js';
 import type { PeerId } from '../types.js';
 
 /**
  * Handles the ReadIndex request of `from`: which index a linearizable read must wait for. Called on a leader (thesis
  * 6.4).
+ * @param isLeased true if the lease is valid now, which replaces the round of heartbeats (thesis 6.4.1)
  */
-export function onReadIndex(member: RaftState, context: number, from: PeerId): void {
+export function onReadIndex(member: RaftState, context: number, from: PeerId, isLeased = false): void {
   const { log, reads } = member;
   if (log.term(log.committed) !== member.term) {
     reads.hold(context, from, member.now);
     return;
   }
-  if (member.progress.size === 0) {
+  if (isLeased || member.progress.size === 0) {
     respond(member, context, from, log.committed);
     return;
   }
   reads.add(context, from, log.committed, member.now);
   sendHeartbeats(member);
   confirmReads(member);
+}
+
+/**
+ * Handles the leader's response on a follower. The index is committed and of the leader's term, so a log that has this
+ * entry matches the leader's up to it, and need not wait for the next message with the commit index.
+ */
+export function onReadIndexReply(member: RaftState, { context, index, term }: ReadIndexReply): void {
+  if (member.restoring === null && member.log.term(index) === term) member.log.commitTo(index);
+  member.readStates.push({ context, index });
 }
 
 /** Resumes the reads that waited for the first entry of the term to be committed. */

@@ -34,6 +34,10 @@ export class RaftGroupView implements RaftGroup {
     return replicator.leased() && replicator.appliedIndex === replicator.committedIndex;
   }
 
+  get journalWriteMs(): number {
+    return this.replicator.journalWriteMs;
+  }
+
   get leader(): RaftMemberInfo | undefined {
     const { leader } = this.replicator;
     if (leader === 0) return undefined;
