@@ -53,6 +53,7 @@ import { decodeRepairStatus, toDatanodeCommandProto } from './commands.js';
 import { blockReportScope, nameserviceNameForDatanodes, otherNameserviceAddresses } from './federation-fields.js';
 import type { HostManager } from './hosts/host-manager.js';
 import { MigrationTrialStatus } from './migration-trial-status.js';
+import type { IncrementalReportPacer } from './report-pacer.js';
 import { HDFS_VERSION, storageInfo } from './storage-info.js';
 import type { KnownStorageRecorder } from './storage-recorder.js';
 
@@ -62,6 +63,7 @@ export interface DatanodeServiceDeps {
   readonly blockTokens: BlockTokenIssuer;
   readonly hosts: HostManager;
   readonly storageRecorder: KnownStorageRecorder;
+  readonly pacer: IncrementalReportPacer;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly wakeBlocks: () => void;
@@ -107,6 +109,7 @@ export class DatanodeService {
   private readonly identity: () => ClusterIdentityRow | undefined;
   private readonly machine: StateMachine;
   private readonly trialStatus = new MigrationTrialStatus();
+  private readonly pacer: IncrementalReportPacer;
   private readonly clock: Clock;
   private readonly logger: Logger;
   /** Called when reports have arrived, so that the block manager has work to do. */
@@ -123,6 +126,7 @@ export class DatanodeService {
     this.leadership = leadership;
     this.identity = () => machine.identity;
     this.machine = machine;
+    this.pacer = deps.pacer;
     this.clock = clock;
     this.logger = logger;
     this.wake = wakeBlocks;
@@ -306,7 +310,18 @@ export class DatanodeService {
     else this.wake();
   }
 
+  /** Processes the report at once. A busy namenode responds later. */
   incrementalReport(
+    request: BlockReceivedAndDeletedRequestProto,
+    address: string,
+    sink: ReplySink<BlockReceivedAndDeletedResponseProto>,
+  ): void {
+    const response = this.processIncrementalReport(request, address);
+    if (isFailure(response)) sink.fail(response);
+    else this.pacer.pace(() => sink.reply(response));
+  }
+
+  private processIncrementalReport(
     request: BlockReceivedAndDeletedRequestProto,
     address: string,
   ): BlockReceivedAndDeletedResponseProto | Failure {

@@ -13,6 +13,7 @@ export { HostManager } from './hosts/host-manager.js';
 export { EMPTY_HOST_LISTS, HostSet } from './hosts/hosts.js';
 export { LeaderOnlyDatanodeCalls } from './leader-datanode-calls.js';
 export { LogCatchUpWaiter } from './log-catch-up-waiter.js';
+export { IncrementalReportPacer } from './report-pacer.js';
 export { HDFS_VERSION } from './storage-info.js';
 export { KnownStorageRecorder } from './storage-recorder.js';
 export { ClusterTopology } from './topology/topology.js';

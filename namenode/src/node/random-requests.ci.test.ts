@@ -81,6 +81,7 @@ test('random requests of a datanode in the cluster cause no internal error eithe
           datanodes.incrementalReport(
             next('blockReceivedAndDeleted') as BlockReceivedAndDeletedRequestProto,
             '10.0.0.1',
+            callbacks,
           ),
         () => {
           const request = next('commitBlockSynchronization') as CommitBlockSynchronizationRequestProto;

@@ -15,6 +15,8 @@ const MAX_REST_WAIT_MS = 300;
  * or more (DFSOutputStream.completeFile), but a client whose call is held continues at once.
  */
 export class ReplicaReportWaitQueue {
+  /** Called each time that a call begins to wait. */
+  onWait: () => void = () => undefined;
   private readonly waiting = new Set<Wait>();
   private readonly blocks: BlockManager;
   private readonly clock: Clock;
@@ -83,6 +85,7 @@ export class ReplicaReportWaitQueue {
     this.waiting.add(wait);
     timer?.enter(Step.datanodes);
     wait.start(this.clock, limitMs);
+    this.onWait();
   }
 
   /** Ends all waits. The calls are decided with the replicas that are known now. */

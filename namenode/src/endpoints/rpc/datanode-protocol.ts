@@ -59,9 +59,7 @@ export function addDatanodeProtocol(
         fail: (failure) => call.fail(failure),
       }),
     ),
-    blockReceivedAndDeleted: inOrder((call, request) =>
-      finish(call, service.incrementalReport(request, call.clientAddress), (response) => response),
-    ),
+    blockReceivedAndDeleted: inOrder((call, request) => service.incrementalReport(request, call.clientAddress, call)),
     cacheReport: inOrder((call, request) =>
       finish(call, service.cacheReport(request, call.clientAddress), () => NOTHING),
     ),

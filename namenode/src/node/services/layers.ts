@@ -58,6 +58,7 @@ import {
   BlockWriterCheck,
   DatanodeService,
   type HostManager,
+  IncrementalReportPacer,
   KnownStorageRecorder,
   LeaderOnlyDatanodeCalls,
   type ReportedHaRole,
@@ -278,18 +279,25 @@ export interface DatanodeLayer {
 export function createDatanodeLayer(
   deps: LayerDeps<'hosts' | 'logger'>,
   { proposer, wakeBlocks }: Pick<RuntimeLayer, 'proposer' | 'wakeBlocks'>,
-  { blockTokens, knownStorages }: Pick<ClientLayer, 'blockTokens' | 'knownStorages'>,
+  { blockTokens, knownStorages, waits }: Pick<ClientLayer, 'blockTokens' | 'knownStorages' | 'waits'>,
+  queuedCalls: () => number,
 ): DatanodeLayer {
-  const { machine, blocks, hosts, clock, logger } = deps;
+  const { machine, blocks, group, hosts, clock, logger } = deps;
+  const pacer = new IncrementalReportPacer(clock, {
+    isLeader: () => group.leading,
+    queuedCalls,
+    callsAwaitingReports: () => waits.count,
+  });
+  waits.onWait = pacer.release;
   const storageRecorder = new KnownStorageRecorder({ blocks, knownStorages, proposer });
   return {
     storageRecorder,
     service: new DatanodeService(
-      { machine, blocks, blockTokens, hosts, storageRecorder, clock, logger, wakeBlocks },
+      { machine, blocks, blockTokens, hosts, storageRecorder, pacer, clock, logger, wakeBlocks },
       leadershipOf(deps),
     ),
     blockChanges: new LeaderOnlyDatanodeCalls({ blocks, proposer, logger, wakeBlocks }),
-    writerCheck: new BlockWriterCheck({ machine, blocks, group: deps.group }),
+    writerCheck: new BlockWriterCheck({ machine, blocks, group }),
   };
 }
 
@@ -410,7 +418,8 @@ export function createRoutingLayer(
 ): RoutingLayer {
   const { machine, blocks, group, forwarder, clock, config, defer, logger, callers } = deps;
   const isSuperuser = (user: string): boolean => callers.cached(user)?.superuserByRight === true;
-  const callQueue = new FairCallQueue({ clock, defer, logger, isSuperuser }, config.callQueue);
+  const journalWriteMs = (): number => group.journalWriteMs;
+  const callQueue = new FairCallQueue({ clock, defer, logger, isSuperuser, journalWriteMs }, config.callQueue);
   machine.onApplying = (user) => callQueue.applying(user, group.leading);
   for (const queue of [scheduler, scans]) queue.onWork = (user, ms) => callQueue.charge(user, ms);
   const notReady = (): boolean => blocks.safeMode.startup || deps.isSteppingDown();

@@ -79,7 +79,7 @@ export class Services {
     const runtime = createRuntimeLayer(deps);
     const clients = createClientLayer(deps, runtime, () => this.calls.queued);
     this.catchUp = new LogCatchUpWaiter(group, clock, () => this.loader?.caughtUp());
-    const datanodes = createDatanodeLayer(deps, runtime, clients);
+    const datanodes = createDatanodeLayer(deps, runtime, clients, () => this.routing.callQueue.length);
     const active = createActiveLayer(deps, runtime, clients);
     const admin = createAdminLayer(deps, runtime, clients, active, () => this.federation.admin());
     const routing = createRoutingLayer(deps, runtime, clients, (...call) => this.calls.forwarded(...call));

@@ -29,7 +29,7 @@ interface TestCall {
 }
 
 /** A queue in front of a service whose calls take the time that the test says. */
-function namenode(settings: Partial<CallQueueSettings> = {}) {
+function namenode(settings: Partial<CallQueueSettings> = {}, journalWriteMs = 0) {
   const clock = new VirtualClock();
   let spentMs = 0;
   const working = {
@@ -44,6 +44,7 @@ function namenode(settings: Partial<CallQueueSettings> = {}) {
       defer: (next) => deferred.push(next),
       logger: silentLogger,
       isSuperuser: (user) => user === 'root',
+      journalWriteMs: () => journalWriteMs,
     },
     { ...SETTINGS, ...settings },
   );
@@ -97,7 +98,7 @@ test('users with queued calls get equal processing time, not equal numbers of ca
   const { call, turns, callsOf } = namenode();
   call('costly', { ms: 1, count: 1000 });
   call('cheap', { ms: 1 / 64, count: 20_000 });
-  turns(200);
+  turns(40);
   const ratio = callsOf('cheap') / callsOf('costly');
   assert.ok(ratio > 55 && ratio < 70, String(ratio));
 });
@@ -112,7 +113,7 @@ test('the user with the highest recent cost gets the lowest weight, unless they 
     call('new', { count: 5000 });
     turns(1);
     begun.length = 0;
-    turns(900);
+    turns(180);
     return Math.round(Math.log2(callsOf(heavy) / callsOf('new')) + 100) - 100;
   };
   assert.deepEqual([shareOf('etl', []), shareOf('etl', ['etl']), shareOf('root', [])], [-3, 0, 3]);
@@ -246,4 +247,44 @@ test("the changes that a follower applies count as their user's cost, but do not
   turns(10);
   assert.equal(unanswered.length, 100);
   assert.equal(queue.accounts()[0]?.totalMs, 1000);
+});
+
+/** A change whose estimate is 1 ms, and which stays in flight. */
+const CHANGE = { method: 'mkdirs', src: '/d'.repeat(200), ms: 0, isSlow: true } as const;
+
+test("a user's work in flight is limited by the demand of the lightest other user, and by that user's pause", () => {
+  const inFlightBeside = (lightCalls: number, pauseMs: number, journalWriteMs = 0): number => {
+    const { call, turns, callsOf, work } = namenode({}, journalWriteMs);
+    call('light', { ...CHANGE, count: lightCalls });
+    work(pauseMs);
+    call('heavy', { ...CHANGE, count: 1000 });
+    turns(10);
+    return callsOf('heavy');
+  };
+  assert.deepEqual(
+    [
+      inFlightBeside(0, 0),
+      inFlightBeside(1, 0),
+      inFlightBeside(41, 0),
+      inFlightBeside(1, 500),
+      inFlightBeside(1, 9000),
+    ],
+    [160, 3, 40, 50, 159],
+  );
+  // A change waits for the disk anyway.
+  assert.deepEqual([inFlightBeside(1, 0, 6), inFlightBeside(1, 0, 500)], [12, 20]);
+});
+
+test('a light user who calls again limits a heavy one at once, and many heavy users share one large window', () => {
+  const { call, turns, unanswered, callsOf } = namenode();
+  const heavy = ['ann', 'bob', 'cy', 'di'];
+  for (let round = 0; round < 500; round++) for (const user of heavy) call(user, CHANGE);
+  for (const sink of unanswered.splice(0)) sink.reply({});
+  turns(10);
+  assert.ok(unanswered.length >= 160 && unanswered.length <= 160 + 3 * heavy.length, String(unanswered.length));
+  call('light');
+  assert.equal(callsOf('light'), 1);
+  for (const sink of unanswered.splice(0)) sink.reply({});
+  turns(10);
+  assert.equal(unanswered.length, 3 * heavy.length);
 });

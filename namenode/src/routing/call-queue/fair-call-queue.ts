@@ -4,20 +4,13 @@ import type { Logger } from '@rfs/base/log';
 import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, MAX_HTTP_HEAD_BYTES, type ReplySink } from '@rfs/protocol/service';
 import type { ServeCall } from '../../clients/index.js';
+import { CallWindows } from './call-window.js';
 import { DecayScheduler } from './decay-scheduler.js';
 import { QueuedCall } from './queued-call.js';
 import type { CallQueueSettings } from './settings.js';
 import { isThrottleAdminCall } from './throttles.js';
 import type { CallQueueUserAccount as AccountOf } from './user-account.js';
 
-/**
- * `sliceMs`: the time for calls in one event-loop iteration. `windowMs`: the maximum estimated cost of one user's calls
- * in flight. A user without competitors gets more of both, so that more calls share a write to a socket or the journal.
- */
-const SHARED = { sliceMs: 1, windowMs: 3 };
-const ALONE = { sliceMs: 5, windowMs: 20 };
-/** The namenode counts as shared for this long after it has switched from one user to another. */
-const SHARED_FOR_MS = 10_000;
 /** The selected user is served for this long, so that selections are infrequent. */
 const QUANTUM_MS = 0.1;
 /** A call that is in flight for this long is waiting for something other than the CPU, such as a datanode. */
@@ -44,6 +37,8 @@ export interface CallQueueDeps {
   readonly logger: Pick<Logger, 'error'>;
   /** May be false while the user's groups are unknown. */
   readonly isSuperuser: (user: string) => boolean;
+  /** The usual duration of a write to the journal. Undefined for a queue whose calls change nothing. */
+  readonly journalWriteMs?: () => number;
 }
 
 /** The statistics of one priority level since startup. */
@@ -98,13 +93,12 @@ export class FairCallQueue {
   private price = 1;
   private isApplyingAsFollower = false;
   private sinceMs = 0;
-  private lastCaller: Account | undefined;
-  private sharedUntilMs = 0;
-  private limits = ALONE;
+  private readonly windows: CallWindows;
 
   constructor(deps: CallQueueDeps, settings: CallQueueSettings) {
     this.deps = deps;
     this.scheduler = new DecayScheduler(settings, deps.isSuperuser);
+    this.windows = new CallWindows(deps.journalWriteMs ?? (() => 0));
   }
 
   get settings(): CallQueueSettings {
@@ -134,7 +128,9 @@ export class FairCallQueue {
       return proceed(method, request, context, sink);
     }
     const call = new QueuedCall(account, method, request as object, context, sink, proceed, this.onResponse);
-    const isFree = this.ready.size === 0 && this.iterationMs < this.limits.sliceMs;
+    const demandMs = account.reservedMs + account.waiting.length * account.estimateMs(call.request);
+    this.windows.onCall(account, demandMs, context.receivedMs ?? this.deps.clock.monotonicMs());
+    const isFree = this.ready.size === 0 && this.iterationMs < this.windows.sliceMs(account);
     if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call);
     else if (this.hasRoomFor(account)) this.enqueue(call);
     else {
@@ -250,7 +246,7 @@ export class FairCallQueue {
   }
 
   private mayBegin(account: Account): boolean {
-    return account.reservedMs < this.limits.windowMs && account.pause === undefined;
+    return this.windows.hasRoom(account) && account.pause === undefined;
   }
 
   private hasRoomFor({ waiting, waitingBytes, isPrivileged }: Account): boolean {
@@ -294,7 +290,7 @@ export class FairCallQueue {
     if (account.waiting.length === 0 || account.pause !== undefined) return;
     account.expiry ??= this.deps.clock.setTimer(RESERVATION_MS, () => {
       account.expiry = undefined;
-      account.reservedMs = 0;
+      this.reserve(account, -account.reservedMs);
       account.epoch++;
       this.review(account);
     });
@@ -305,11 +301,10 @@ export class FairCallQueue {
     const { chargedAccount, price } = this;
     call.reservedMs = account.estimateMs(call.request);
     call.epoch = account.epoch;
-    account.reservedMs += call.reservedMs;
+    this.reserve(account, call.reservedMs);
     if (account.throttle !== undefined) this.pace(account, account.throttle);
     this.chargeTo(account, 1);
     const beganMs = this.sinceMs;
-    if (account !== this.lastCaller) this.noteCaller(account);
     try {
       call.proceed(call.method, call.request, call.context, call);
     } finally {
@@ -330,17 +325,14 @@ export class FairCallQueue {
     });
   }
 
-  private noteCaller(account: Account): void {
-    if (this.lastCaller !== undefined && this.lastCaller.user !== account.user) {
-      this.sharedUntilMs = this.sinceMs + SHARED_FOR_MS;
-      this.limits = SHARED;
-    }
-    this.lastCaller = account;
+  private reserve(account: Account, ms: number): void {
+    account.reservedMs += ms;
+    this.windows.reservedMs += ms;
   }
 
   private readonly onResponse = ({ account, epoch, reservedMs }: QueuedCall): void => {
     account.countResponse();
-    if (epoch === account.epoch) account.reservedMs -= reservedMs;
+    if (epoch === account.epoch) this.reserve(account, -reservedMs);
     if (account.expiry !== undefined) this.review(account);
   };
 
@@ -370,7 +362,6 @@ export class FairCallQueue {
   private readonly endIteration = (): void => {
     this.iterationMs = 0;
     this.scheduler.decay(this.sinceMs);
-    if (this.sinceMs > this.sharedUntilMs) this.limits = ALONE;
     if (this.ready.size > 0) this.serveSlice();
     this.isIterationEndDeferred = false;
     if (this.ready.size > 0 || this.iterationMs > 0) this.deferIterationEnd();
@@ -383,8 +374,11 @@ export class FairCallQueue {
   private serveSlice(): void {
     const { clock } = this.deps;
     const beganMs = clock.monotonicMs();
-    do this.serveQuantum(this.next());
-    while (this.ready.size > 0 && clock.monotonicMs() - beganMs < this.limits.sliceMs);
+    let account: Account;
+    do {
+      account = this.next();
+      this.serveQuantum(account);
+    } while (this.ready.size > 0 && clock.monotonicMs() - beganMs < this.windows.sliceMs(account));
   }
 
   private next(): Account {

@@ -34,6 +34,9 @@ export class CallQueueUserAccount<Call = unknown> {
   isPrivileged = false;
   /** The estimated cost of the calls that have begun and have not completed. */
   reservedMs = 0;
+  /** The recent peak of the estimated cost of the calls that wait or are in flight, at the time of the last call. */
+  demandMs = 0;
+  calledMs = 0;
   /**
    * The generation of `reservedMs`, incremented whenever the `expiry` timer resets it to 0. A call that began in an
    * earlier epoch does not subtract its reservation when it completes.

@@ -293,7 +293,7 @@ export class SimDatanodeToNamenodeLink {
     const blocks = incrementalReportToProto(taken);
     const request = { registration: this.registration!, blockPoolId: '', blocks, rfsRechecked };
     this.call<BlockReceivedAndDeletedResponseProto>(
-      (server, back) => back(server.services.datanodes.incrementalReport(request, datanode.ip)),
+      (server, back) => server.services.datanodes.incrementalReport(request, datanode.ip, { reply: back, fail: back }),
       ({ rfsOwnership, rfsChecks }) => {
         for (const { blocks: infos } of blocks) for (const info of infos) this.noteReported(info);
         if (recheck !== undefined) {
