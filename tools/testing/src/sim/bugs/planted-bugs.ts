@@ -27,6 +27,7 @@ import {
   keepConflictingLogSuffixBug,
   leaseDuringLeaderTransferBug,
   leaseFromResponseTimeBug,
+  readIndexWithoutLeaseBug,
   readWithoutLeaderCheckBug,
   verifyTokenOnStaleStateBug,
 } from './consensus.js';
@@ -159,6 +160,11 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'a leader that was replaced during a pause serves a read',
     needs: [heavy('pause leader'), has('linearizable status'), followers, busyClients],
     bugHooks: { inside: readWithoutLeaderCheckBug },
+  },
+  {
+    name: 'a leader without a lease confirms the read of a follower',
+    needs: [has('linearizable status'), followers, busyClients],
+    bugHooks: { inside: readIndexWithoutLeaseBug },
   },
   {
     name: "a worker's read is granted without a read index",
