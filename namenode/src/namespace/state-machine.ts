@@ -296,8 +296,14 @@ export class StateMachine {
       this.reopen(leases);
     } catch (cause) {
       // The data in memory is incomplete now, so this must not pass for an ordinary RowMiss.
-      if (cause instanceof StoreCorruption) throw Object.assign(cause, { isTotal: true });
-      throw new Error(`a batch could not be rolled back: ${(cause as Error).message}`, { cause });
+      if (!(cause instanceof StoreCorruption))
+        throw new Error(`a batch could not be rolled back: ${(cause as Error).message}`, { cause });
+      const fail = (): never => {
+        throw cause;
+      };
+      // Even an intact row would be decoded with incomplete names and snapshots. `reload` ends this.
+      this.tree.use({ get: fail, range: fail });
+      throw Object.assign(cause, { isTotal: true });
     }
   }
 
