@@ -66,6 +66,7 @@ import {
   has,
   heavy,
   longOutages,
+  minorityOfTwo,
   noDatanodes,
   noFaults,
   oneVoter,
@@ -163,7 +164,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a leader without a lease confirms the read of a follower',
-    needs: [has('linearizable status'), followers, busyClients],
+    needs: [heavy('split'), has('linearizable status'), minorityOfTwo, busyClients],
     bugHooks: { inside: readIndexWithoutLeaseBug },
   },
   {
