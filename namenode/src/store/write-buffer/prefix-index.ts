@@ -4,7 +4,7 @@ import { hashByteRange } from './row-hash.js';
 interface IndexedRows {
   readonly end: number;
   after(row: number): number;
-  prefixHash(row: number): number;
+  prefixHash(row: number, prefixBytes: number): number;
   tableOf(row: number): number;
 }
 
@@ -15,10 +15,15 @@ export const ROW_SET_FIRST_ROW_OFFSET = 8;
  * The first nine bytes of a key are the table and the number, and neighbouring rows of a range share them. So a range
  * with one such prefix looks only at the rows with that prefix.
  */
-export const KEY_PREFIX_BYTES = 9;
+const KEY_PREFIX_BYTES = 9;
+/** The key of a row version has one more byte before the number, so its first nine bytes are shared by 256 numbers. */
+const LONG_KEY_PREFIX_BYTES = 10;
 
 /** Finds rows of a set whose keys are near each other. Built at the first use, because most sets never need it. */
 export class RowKeyPrefixIndex {
+  private readonly prefixBytes: number;
+  /** The index for ranges whose bounds are long prefixes. */
+  private longer: RowKeyPrefixIndex | undefined;
   private end = 0;
   private readonly rows: number[] = [];
   /** The newest row in `rows` for each hash of a prefix, and for each row the one before it with the same hash. */
@@ -27,7 +32,12 @@ export class RowKeyPrefixIndex {
   /** Rows by the first byte of their key. */
   private readonly tables: number[][] = [];
 
+  constructor(prefixBytes = KEY_PREFIX_BYTES) {
+    this.prefixBytes = prefixBytes;
+  }
+
   clear(): void {
+    this.longer = undefined;
     if (this.end === 0) return;
     this.end = 0;
     this.rows.length = 0;
@@ -41,9 +51,15 @@ export class RowKeyPrefixIndex {
    * the range is too wide for the index.
    */
   find(set: IndexedRows, from: Uint8Array, to: Uint8Array): readonly number[] | undefined {
-    if (from.length >= KEY_PREFIX_BYTES && isOnePrefix(from, to)) {
+    const { prefixBytes } = this;
+    const isLong = to.length === LONG_KEY_PREFIX_BYTES && isOnePrefix(from, to, LONG_KEY_PREFIX_BYTES);
+    if (isLong && prefixBytes < LONG_KEY_PREFIX_BYTES) {
+      this.longer ??= new RowKeyPrefixIndex(LONG_KEY_PREFIX_BYTES);
+      return this.longer.find(set, from, to);
+    }
+    if (isOnePrefix(from, to, prefixBytes)) {
       this.add(set);
-      return this.withPrefix(hashByteRange(from, 0, KEY_PREFIX_BYTES));
+      return this.withPrefix(hashByteRange(from, 0, prefixBytes));
     }
     if (!isOneTable(from, to)) return undefined;
     this.add(set);
@@ -54,7 +70,7 @@ export class RowKeyPrefixIndex {
   private add(set: IndexedRows): void {
     const { rows, newest, before, tables } = this;
     for (let row = Math.max(this.end, ROW_SET_FIRST_ROW_OFFSET); row < set.end; row = set.after(row)) {
-      const prefix = set.prefixHash(row);
+      const prefix = set.prefixHash(row, this.prefixBytes);
       before.push(newest.get(prefix) ?? -1);
       newest.set(prefix, rows.length);
       rows.push(row);
@@ -74,13 +90,13 @@ export class RowKeyPrefixIndex {
   }
 }
 
-/** Whether all keys from `from` to `to` start with the first {@link KEY_PREFIX_BYTES} bytes of `from`. */
-function isOnePrefix(from: Uint8Array, to: Uint8Array): boolean {
-  if (to.length < KEY_PREFIX_BYTES) return false;
+/** Whether all keys from `from` to `to` start with the first `prefixBytes` bytes of `from`. */
+function isOnePrefix(from: Uint8Array, to: Uint8Array, prefixBytes: number): boolean {
+  if (from.length < prefixBytes || to.length < prefixBytes) return false;
   // The prefixes are equal, or `to` is exactly the next prefix, which is excluded.
-  let carry = to.length === KEY_PREFIX_BYTES ? 1 : 0;
-  if (Buffer.compare(from.subarray(0, KEY_PREFIX_BYTES), to.subarray(0, KEY_PREFIX_BYTES)) === 0) return true;
-  for (let at = KEY_PREFIX_BYTES - 1; at >= 0; at--) {
+  let carry = to.length === prefixBytes ? 1 : 0;
+  if (Buffer.compare(from.subarray(0, prefixBytes), to.subarray(0, prefixBytes)) === 0) return true;
+  for (let at = prefixBytes - 1; at >= 0; at--) {
     const sum = from[at]! + carry;
     if ((sum & 0xff) !== to[at]) return false;
     carry = sum >> 8;

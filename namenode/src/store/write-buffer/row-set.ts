@@ -1,6 +1,6 @@
 import { LMDB_MAIN_DATABASE_ID, LmdbWriteInstruction, memoryAddressOf } from '../lmdb-database.js';
 import type { FirstRowsSelector } from './first-rows-selector.js';
-import { KEY_PREFIX_BYTES, ROW_SET_FIRST_ROW_OFFSET, RowKeyPrefixIndex } from './prefix-index.js';
+import { ROW_SET_FIRST_ROW_OFFSET, RowKeyPrefixIndex } from './prefix-index.js';
 import { hashByteRange } from './row-hash.js';
 
 /** The initial capacity. It exceeds the usual load, because untouched memory costs nothing. */
@@ -196,8 +196,8 @@ export class WriteBufferRowSet {
   }
 
   /** A hash of the first bytes of a row's key. */
-  prefixHash(row: number): number {
-    return hashByteRange(this.bytes, row + HEAD_BYTES, Math.min(this.words[(row >> 2) + 2]!, KEY_PREFIX_BYTES));
+  prefixHash(row: number, prefixBytes: number): number {
+    return hashByteRange(this.bytes, row + HEAD_BYTES, Math.min(this.words[(row >> 2) + 2]!, prefixBytes));
   }
 
   /** The first byte of a row's key. */
