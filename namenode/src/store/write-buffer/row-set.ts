@@ -59,7 +59,8 @@ export class WriteBufferRowSet {
 
   /** The row of a key; 0 when there is none. */
   find(key: Uint8Array, hash: number): number {
-    return rowIn(this.slots[this.slotOf(key, hash)]!);
+    // PERF: even an empty table would cost a miss of the CPU's cache.
+    return this.size === 0 ? 0 : rowIn(this.slots[this.slotOf(key, hash)]!);
   }
 
   /** The value of a row, or null if the key was deleted. Valid until the next change. */
