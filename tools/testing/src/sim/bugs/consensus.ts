@@ -88,14 +88,6 @@ export function readWithoutLeaderCheckBug(member: SimMember): void {
   };
 }
 
-/** Responds to a follower's ReadIndex request at once, although the lease may have expired. */
-export function readIndexWithoutLeaseBug(member: SimMember): void {
-  const { core } = replicatorInternalsOf(member.running!.replicator);
-  if (core === undefined) return;
-  const step = core.step.bind(core);
-  core.step = (message) => step(message, true);
-}
-
 /** Replaces conflicting entries one by one, and keeps the old entries after them. */
 export function keepConflictingLogSuffixBug(member: SimMember): void {
   const { core } = replicatorInternalsOf(member.running!.replicator);

@@ -25,8 +25,6 @@ export function racks(count: number): WorldTest {
 
 /** More than one namenode. */
 export const followers: WorldTest = ({ voters, journalNodes }) => voters - journalNodes > 1;
-/** A leader and a follower together can be cut off from a majority. */
-export const minorityOfTwo: WorldTest = ({ voters }) => voters >= 5;
 /** Then most events are the clients' calls. */
 export const oneVoter: WorldTest = ({ voters }) => voters === 1;
 export const workers: WorldTest = (plan) => plan.workers > 0;

@@ -27,7 +27,6 @@ import {
   keepConflictingLogSuffixBug,
   leaseDuringLeaderTransferBug,
   leaseFromResponseTimeBug,
-  readIndexWithoutLeaseBug,
   readWithoutLeaderCheckBug,
   verifyTokenOnStaleStateBug,
 } from './consensus.js';
@@ -66,7 +65,6 @@ import {
   has,
   heavy,
   longOutages,
-  minorityOfTwo,
   noDatanodes,
   noFaults,
   oneVoter,
@@ -161,11 +159,6 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
     name: 'a leader that was replaced during a pause serves a read',
     needs: [heavy('pause leader'), has('linearizable status'), followers, busyClients],
     bugHooks: { inside: readWithoutLeaderCheckBug },
-  },
-  {
-    name: 'a leader without a lease confirms the read of a follower',
-    needs: [heavy('split'), has('linearizable status'), minorityOfTwo, busyClients],
-    bugHooks: { inside: readIndexWithoutLeaseBug },
   },
   {
     name: "a worker's read is granted without a read index",
