@@ -17,11 +17,11 @@ const BUDGETS = {
   'store reads for a new file': { budget: 5, slack: 0 },
   'journal bytes for a new file': { budget: 930, slack: 40 },
   // Later versions allocate up to 10 % more than Node.js 20, and the sampling varies by 3 %.
-  'bytes allocated for a new file': { budget: 160_000, slack: 35_000 },
-  'bytes allocated for getFileInfo': { budget: 8600, slack: 2200 },
-  'bytes allocated for getBlockLocations': { budget: 19_000, slack: 4000 },
-  'bytes allocated for getListing of 100 files': { budget: 10_000, slack: 2600 },
-  'bytes allocated for rename': { budget: 37_000, slack: 9000 },
+  'bytes allocated for a new file': { budget: 154_000, slack: 34_000 },
+  'bytes allocated for getFileInfo': { budget: 8100, slack: 2100 },
+  'bytes allocated for getBlockLocations': { budget: 18_700, slack: 4000 },
+  'bytes allocated for getListing of 100 files': { budget: 9800, slack: 2600 },
+  'bytes allocated for rename': { budget: 33_000, slack: 8000 },
 } as const satisfies Record<string, Budget>;
 
 interface Budget {
