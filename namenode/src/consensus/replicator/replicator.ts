@@ -54,7 +54,8 @@ import type { LinearizableReadSink, ProposalSink } from './types.js';
 
 /** The number of read contexts for one run of a member. Runs use different ranges, all below 2^53. */
 const READ_CONTEXTS = 2 ** 20;
-const AVERAGED_WRITES = 16;
+/** `journalWriteMs` rises by at most this much with each write. */
+const WRITE_TIME_STEP_MS = 0.1;
 
 /**
  * Drives a proposal to its result on one member, using the Raft core, the journal and the apply loop. Proposals that
@@ -424,7 +425,8 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   /** @inheritdoc JournalObserver */
   wrote(entryCount: number, bytes: number, durationMs: number): void {
     this.spaceGuard.checkSize();
-    this.journalWriteMs += (durationMs - this.journalWriteMs) / AVERAGED_WRITES;
+    // A duration includes the wait for the event loop, so the short ones say most about the disk.
+    this.journalWriteMs = Math.min(durationMs, this.journalWriteMs + WRITE_TIME_STEP_MS);
     this.options.observer.journalWrote(entryCount, bytes, durationMs);
   }
 

@@ -58,7 +58,7 @@ export interface RaftGroup {
   leased(nowMs?: number): boolean;
   /** True while `leased`, and everything committed is applied here: a read now returns the newest data. */
   readonly current: boolean;
-  /** The moving average of the time that this member's journal takes for a write and its sync. */
+  /** The time that this member's journal takes for a write and its sync, at best, in recent writes. */
   readonly journalWriteMs: number;
   /** The leader, as far as this member knows; undefined when there is none. */
   readonly leader: RaftMemberInfo | undefined;
