@@ -16,6 +16,7 @@ import { REPLY_NOT_CACHED } from './commands/reply-codecs.js';
 import { OpenFileLeaseIndex } from './leases/leases.js';
 import { BatchAccessDecisions } from './log/batch-access-decisions.js';
 import { LogCommandDecoder } from './log/entries.js';
+import { ReadCountingWriter } from './log/read-counting-writer.js';
 import { advanceLogTime } from './log-time.js';
 import { FederationState, raftGroupIdOf } from './mounts/federation.js';
 import { NameserviceOwnedRowsView } from './mounts/owned-rows.js';
@@ -47,6 +48,8 @@ const MAX_BATCH_BYTES = 16 << 20;
  * so one at a depth of 1,000 makes a thousand changes while writing little.
  */
 const MAX_BATCH_CHANGES = 500_000;
+/** And it ends once it has read this many rows. A refused delete of a tree reads thousands, and changes nothing. */
+const MAX_BATCH_READS = 50_000;
 /** The estimated row size of a changed directory, which is written at the end of the batch. */
 const DIRECTORY_BYTES = 512;
 
@@ -365,14 +368,15 @@ export class StateMachine {
 
   private applyInOneTransaction(entries: readonly CommittedEntry[], results: unknown[], refusal?: Refusal): void {
     const { view } = this;
-    this.store.write((writer) => {
+    this.store.write((transaction) => {
+      const writer = new ReadCountingWriter(transaction);
       view.begin(this.rowWatchers.size === 0 ? writer : withRowWatchers(writer, this.rowWatchers));
       const maxBytes = this.store.backlogBytes + this.maxBatchBytes;
       const maxChanges = view.changes + MAX_BATCH_CHANGES;
       for (let i = 0; i < entries.length; i++) {
         results[i] = this.applyEntry(entries[i] as CommittedEntry, refusal);
         const bytes = this.store.backlogBytes + view.dirtyCount * DIRECTORY_BYTES;
-        if (bytes < maxBytes && view.changes < maxChanges) continue;
+        if (bytes < maxBytes && view.changes < maxChanges && writer.rowsRead < MAX_BATCH_READS) continue;
         results.length = i + 1;
         break;
       }

@@ -193,6 +193,7 @@ export class FsckRun implements TimeSlicedWork {
     let left = STEP_BUDGET;
     while (left > 0 && !this.isRepairing) {
       const entry = this.walk.next();
+      if (entry === 'PAUSED') return;
       if (entry === undefined) {
         this.summarize();
         return;

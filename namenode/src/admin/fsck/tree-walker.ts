@@ -59,13 +59,17 @@ export class FsckTreeWalker {
     this.levels.push({ path, page: [], at: 0, after: '', more: true, last });
   }
 
-  /** Returns the next entry, undefined at the end, or a refusal when the caller may not read a directory. */
-  next(): FsckTreeEntry | undefined | Failure {
+  /**
+   * Returns the next entry, undefined at the end, or a refusal when the caller may not read a directory. `PAUSED` means
+   * that the search in a snapshot has used up a step, and continues with the next call.
+   */
+  next(): FsckTreeEntry | 'PAUSED' | undefined | Failure {
     for (let level = this.levels.at(-1); level !== undefined; level = this.levels.at(-1)) {
       const status = level.page[level.at++];
       if (status !== undefined) return { path: `${level.path === '/' ? '' : level.path}/${status.name}`, status };
       const refusal = level.more ? this.load(level) : undefined;
       if (refusal !== undefined) return refusal;
+      if (level.more && level.page.length === 0) return 'PAUSED';
       if (level.at <= level.page.length) continue;
       this.levels.pop();
       if (level.last !== undefined) return level.last;

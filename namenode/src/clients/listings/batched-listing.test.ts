@@ -80,3 +80,11 @@ test('pages of 1, 2 and 3 entries give each name once', () => {
     assert.equal(names.join(''), '1234123');
   }
 });
+
+test('located blocks count as entries, so that one response does not have the blocks of many large files', () => {
+  const file = { partialListing: [{ path: NO_BYTES, locations: { blocks: Array(600) } }], remainingEntries: 0 };
+  const request = { paths: Array(100).fill('/file'), startAfter: NO_BYTES, needLocation: true };
+  const found = batchedListing(request, MAX_PATHS, 1000, () => file as unknown as DirectoryListingProto);
+  assert.ok(!isFailure(found));
+  assert.deepEqual([found.listings.length, found.hasMore], [2, true]);
+});

@@ -24,7 +24,7 @@ interface Position {
 }
 
 /**
- * Lists several directories in one response, until it has `limit` entries. More than `maxPaths` paths are refused. Each
+ * Lists several directories in one response, until it has `limit` entries or located blocks. More than `maxPaths` paths are refused. Each
  * path can have its own refusal. The position for the next page is opaque to clients, and a checksum binds it to the
  * same paths (FSNamesystem.getBatchedListing).
  */
@@ -64,7 +64,7 @@ export function* batchedListingSteps(
     }
     const { partialListing, remainingEntries, pausedAt } = page;
     listings.push({ partialListing, parentIdx: at, exception: undefined });
-    entries += partialListing.length;
+    for (const { locations } of partialListing) entries += Math.max(1, locations?.blocks.length ?? 0);
     if (remainingEntries > 0) {
       const last = pausedAt === undefined ? (partialListing.at(-1)?.path ?? NO_BYTES) : Buffer.from(pausedAt);
       return { listings, hasMore: true, startAfter: writePosition(paths, at, last) };
