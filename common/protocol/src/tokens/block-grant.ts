@@ -57,13 +57,16 @@ export function findGrantViolation(grant: BlockGrant, use: RequestedBlockUse | u
   return use.endBytes <= grant.maxBytes ? undefined : `is for at most ${grant.maxBytes} bytes, not ${use.endBytes}`;
 }
 
+const grantWriter = new ByteWriter(64);
+
 /** Three variable longs: the bits of the operations, the stamp and the length. Then the real user, if there is one. */
 export function encodeBlockGrant({ operations, generationStamp, maxBytes, realUser }: BlockGrant): Uint8Array {
-  const writer = new ByteWriter(32);
+  const writer = grantWriter;
+  writer.reset();
   const bits = operations.reduce((sum, operation) => sum | (1 << OPERATIONS.indexOf(operation)), 0);
   for (const value of [bits, generationStamp, maxBytes]) writeVariableLong(writer, value);
   if (realUser !== undefined) writeHadoopText(writer, realUser);
-  return writer.written();
+  return Buffer.from(writer.written());
 }
 
 /** Throws MalformedBytes. */

@@ -37,6 +37,9 @@ type Names<Value> = Readonly<Record<string, Value>>;
 /** The name of an access mode in HDFS. */
 export const accessModeName = (mode: AccessModeProto): string => enumName(AccessModeProto, mode);
 
+/** PERF: memory of its own for each token would cost as much as its signature. */
+const identifierWriter = new ByteWriter(256);
+
 /** Writes the fields that the format has, byte for byte as Hadoop does. */
 export function encodeBlockTokenIdentifier(
   id: BlockTokenIdentifier,
@@ -44,7 +47,8 @@ export function encodeBlockTokenIdentifier(
 ): Uint8Array {
   const modes = [...id.modes].sort((a, b) => a - b);
   const grant = fields === 'all' ? id.grant : undefined;
-  const writer = new ByteWriter(128);
+  const writer = identifierWriter;
+  writer.reset();
   if (encoding === 'protobuf') {
     BlockTokenSecretProto.encode(writer, {
       expiryDate: id.expiryMs,
@@ -58,7 +62,7 @@ export function encodeBlockTokenIdentifier(
       handshakeSecret: id.qop && Buffer.from(id.qop),
       rfsGrant: grant && encodeBlockGrant(grant),
     });
-    return writer.written();
+    return Buffer.from(writer.written());
   }
   writeVariableLong(writer, id.expiryMs);
   writeVariableLong(writer, id.keyId);
@@ -66,13 +70,13 @@ export function encodeBlockTokenIdentifier(
   writeString(writer, id.poolId);
   writeBlockId(writer, id.blockId);
   writeEnums(writer, AccessModeProto, modes);
-  if (fields === 'hadoop-2') return writer.written();
+  if (fields === 'hadoop-2') return Buffer.from(writer.written());
   writeEnums(writer, StorageTypeProto, id.storageTypes);
   writeVariableLong(writer, id.storageIds.length);
   for (const storageId of id.storageIds) writeString(writer, storageId);
   if (id.qop !== undefined || grant !== undefined) writeHadoopText(writer, id.qop ?? '');
   if (grant !== undefined) writeLengthPrefixed(writer, encodeBlockGrant(grant));
-  return writer.written();
+  return Buffer.from(writer.written());
 }
 
 /** Reads either format, and checks no signature. Undefined when the bytes are malformed. */
