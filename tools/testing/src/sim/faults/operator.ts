@@ -2,6 +2,7 @@ import type { Membership, PeerId } from '@rfs/namenode/consensus/raft';
 import type { RaftMemberInfo } from '@rfs/namenode/consensus/replicator';
 import { CommandKind, type NamespaceLimits } from '@rfs/namenode/namespace';
 import { replicatorInternalsOf } from '../members/internals.js';
+import { OPERATOR } from '../members/server.js';
 import { SIM_ACCESS_POLICY_VERSIONS } from '../model/model-policies.js';
 import type { SimMember, SimWorld } from '../world/types.js';
 import { setAccessPoliciesCommand } from './policies.js';
@@ -156,8 +157,27 @@ export class SimOperator {
       if (this.world.plan.policies && !isEnding && this.world.random.below(5) === 0) this.changePolicies();
       for (const member of this.world.members) if (this.isOut(member)) this.lost(member);
       for (const member of this.world.members) this.settleIntegrity(member);
+      if (isEnding) this.declareLostDisks();
       this.inspect();
     });
+  }
+
+  /** Runs `-declareLost` for each datanode that a lease recovery waits for, if its disk is really lost. */
+  private declareLostDisks(): void {
+    const { datanodes, everyMember } = this.world;
+    const { process, server } = this.world.leader()?.running ?? {};
+    // In a federation, the root group's operator has the datanodes, and acts for all groups.
+    if (datanodes.length === 0) return;
+    const existing = datanodes.flatMap(({ id, volume }) => [volume.storageId, `${id.ipAddr}:${id.xferPort}`]);
+    const awaited = everyMember.flatMap(({ running }) =>
+      running?.replicator.leading
+        ? (running.server?.blocks.stats(running.process.monotonicMs()).awaitedDeadDatanodes ?? [])
+        : [],
+    );
+    // After a refusal, the next inspection repeats the command.
+    const sink = { reply: () => {}, fail: () => {} };
+    for (const name of awaited.filter((each) => !existing.includes(each)))
+      process?.run(() => server?.services.calls.rpc.call('rfsDeclareLost', { name }, OPERATOR, sink));
   }
 
   /** Gives the commands that a member's status asks for: it knows which members are lost, and which state is wrong. */
