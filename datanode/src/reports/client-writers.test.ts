@@ -55,7 +55,9 @@ test('an unfinalized replica is checked when it has grown, and deleted only if i
   await writer.write(DATA, checksumsOf(TEST_CHECKSUM_FORMAT, DATA));
   await writer.stop();
   assert.deepEqual(await recheck(undefined), [2, true]);
+  assert.equal(checks.isFailing, true);
   assert.deepEqual(await recheck(WriterStatus.NOT_WRITING), [3, true]);
+  assert.equal(checks.isFailing, false);
   assert.deepEqual(await recheck(WriterStatus.UNKNOWN_BLOCK), [4, true]);
   await recheck(WriterStatus.COMPLETED);
   assert.equal(await store.serialized(BLOCK.blockId, async () => store.view(BLOCK.blockId)), null);

@@ -20,6 +20,8 @@ export interface ClientWriterChecksOptions {
  * (docs/explanation/decisions/datanodes/former-writers.md).
  */
 export class ClientWriterChecks {
+  /** True if no namenode has responded to the latest check. */
+  isFailing = false;
   private readonly options: ClientWriterChecksOptions;
   /** The replicas that clients have opened, with the length that each had while its user was known to be the writer. */
   private readonly watched = new WeakMap<UnfinalizedReplica, { readonly user: string; confirmedBytes: number }>();
@@ -35,6 +37,7 @@ export class ClientWriterChecks {
     const { clock, store, namenodes } = this.options;
     const replica = store().openReplica(block.blockId);
     const status = await requestWriterStatus(clock, namenodes(block), { block: blockToProto(block), user });
+    this.isFailing = status === undefined;
     if (status === WriterStatus.COMPLETED && replica !== undefined && this.watched.has(replica))
       void this.deleteLate(replica, block);
     return status === undefined ? undefined : status === WriterStatus.WRITING;

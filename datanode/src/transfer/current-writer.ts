@@ -6,10 +6,12 @@ import { type Block, formatBlock } from '../store/index.js';
 import type { DataTransferDeps } from './service.js';
 
 const RETRY_BACKOFF = { firstMs: 50, maxMs: 1000 };
+/** A datanode counts as cut off if it gets no response for this long after a namenode has responded to somebody else. */
+export const CUT_OFF_MS = 10_000;
 
 /**
  * Throws unless a namenode confirms that the user is writing the block. While none responds, it waits for as long as the
- * client does.
+ * client does, but begins no attempt after `limitMs`.
  * @param block with the generation stamp that the replica gets
  */
 export async function requireCurrentWriter(
@@ -17,7 +19,9 @@ export async function requireCurrentWriter(
   client: DataConnection,
   block: Block,
   user: string,
+  limitMs = Number.POSITIVE_INFINITY,
 ): Promise<void> {
+  const untilMs = clock.monotonicMs() + limitMs;
   for (let failures = 1; ; failures++) {
     const isWriter = await main.call('isWriter', block, user);
     if (isWriter === true) return;
@@ -27,7 +31,7 @@ export async function requireCurrentWriter(
         `${user} is no longer writing ${formatBlock(block)}: its file was closed, recovered or deleted`,
       );
     await pause(clock, backoffDelayMs(RETRY_BACKOFF, failures));
-    if (client.isLost)
+    if (client.isLost || clock.monotonicMs() >= untilMs)
       throw refusalError('IOException', `No namenode has confirmed that ${user} is writing ${formatBlock(block)}`);
   }
 }

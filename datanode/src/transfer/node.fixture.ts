@@ -201,7 +201,7 @@ export class TransferTestDatanode {
       pool: () => node.pool,
       limits: new ConnectionLimits(settings, node.registry, counters),
       peers: node.peers,
-      writers: { isWriter: async () => true, watch: () => undefined },
+      writers: { isWriter: async () => true, isFailing: false, watch: () => undefined },
       isPeer: async (_host: string, port: number) => !node.foreignPorts.has(port),
       refused: (cause: string) => node.refusals.push(cause),
       slow: (transfer: SlowOperation) => node.slowTransfers.push(transfer),

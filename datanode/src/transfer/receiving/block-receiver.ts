@@ -15,6 +15,7 @@ import { ABANDONED, type ChecksumFormat, ChecksumType, checksumsOf, findBadChunk
 import type { ClientTrafficShare } from '../fair-share.js';
 import type { TransferTimer } from '../transfer-timer.js';
 import type { DownstreamDatanode, DownstreamListener } from './downstream.js';
+import { FinalWriterCheck, type FinalWriterCheckListener, type FinalWriterCheckOptions } from './final-writer-check.js';
 import { type HeartbeatAckSource, HeartbeatAcks } from './heartbeat-acks.js';
 import { PacketResponder, type PacketResponderListener } from './packet-responder.js';
 import { SocketReadCoalescer } from './read-coalescer.js';
@@ -62,8 +63,8 @@ interface ReceiverOptions {
   /** The user of the sender's token, and the length that it allows. The tokens of daemons have neither. */
   readonly user?: string | undefined;
   readonly maxBytes?: number;
-  /** Called when the last packet has arrived. The replica is finalized only if the result resolves. */
-  readonly checkWriter?: (() => Promise<void>) | undefined;
+  /** The check that begins when the last packet has arrived. The replica is finalized only if it succeeds. */
+  readonly writerCheck?: FinalWriterCheckOptions | undefined;
   /** True when the data comes from a client, and goes to no other datanode. */
   readonly isOnlyReplica: boolean;
   /** Applies only to a client's pipeline, because the store syncs every copy. */
@@ -82,7 +83,12 @@ interface ReceiverOptions {
  * Backpressure: it stops reading while the disk or the next datanode is behind.
  */
 export class BlockReceiver
-  implements PipelineReplicaWriter, PacketResponderListener, DownstreamListener, HeartbeatAckSource
+  implements
+    PipelineReplicaWriter,
+    PacketResponderListener,
+    DownstreamListener,
+    HeartbeatAckSource,
+    FinalWriterCheckListener
 {
   readonly user: string | undefined;
   readonly client: string;
@@ -104,8 +110,7 @@ export class BlockReceiver
   private downstream: DownstreamDatanode | null = null;
   /** The bytes that arrived while the receiver was throttled. */
   private uncountedBytes = 0;
-  /** The result of `checkWriter`, while it is pending. It does not reject. */
-  private writerCheck: Promise<unknown> | undefined;
+  private writerCheck: FinalWriterCheck | undefined;
   /** Set when the replica is being closed, after success or failure. */
   private closing: Promise<void> | null = null;
   private resolve!: () => void;
@@ -205,7 +210,8 @@ export class BlockReceiver
    */
   downstreamLost(error: ConnectionLost): void {
     if (this.downstream === null || this.hasEnded) return;
-    const isOwnFault = error.hungUp && this.downstream.isAckOverdue;
+    // After the last packet, the next datanode expects nothing more.
+    const isOwnFault = this.state === 'receiving' && error.hungUp && this.downstream.isAckOverdue;
     this.dropDownstream();
     if (this.options.acks) {
       if (isOwnFault) {
@@ -246,6 +252,19 @@ export class BlockReceiver
     this.flushAcks();
   }
 
+  get awaitsSuccessor(): boolean {
+    return this.options.acks && this.downstream !== null && Number.isFinite(this.downstream.awaitedSinceMs);
+  }
+
+  postponeTimeouts(): void {
+    this.downstream?.postponeTimeout();
+    this.heartbeats?.postponeDeadline();
+  }
+
+  failWriterCheck(error: Error): void {
+    this.fail(error);
+  }
+
   acknowledged(endBytes: number): void {
     this.ackedBytes = Math.max(this.ackedBytes, endBytes);
     this.replica.writer.progress.acknowledge(endBytes);
@@ -253,7 +272,7 @@ export class BlockReceiver
 
   lastIsReady(): void {
     if (this.closing !== null) return;
-    if (this.writerCheck !== undefined) return void this.writerCheck.then(() => this.lastIsReady());
+    if (this.writerCheck?.isConfirmed === false) return void this.writerCheck.ended.then(() => this.lastIsReady());
     this.timer?.enter(Step.disk);
     this.closing = this.replica.endWrite(this.options.plan, this.options.expectedDigest);
     this.closing.then(
@@ -279,7 +298,9 @@ export class BlockReceiver
   private enter(state: ReceiverState): void {
     assert(TRANSITIONS[this.state].includes(state), `a block receiver that is ${this.state} cannot become ${state}`);
     this.state = state;
-    if (this.hasEnded) this.heartbeats?.stop();
+    if (!this.hasEnded) return;
+    this.heartbeats?.stop();
+    this.writerCheck?.stop();
   }
 
   private get hasEnded(): boolean {
@@ -343,12 +364,7 @@ export class BlockReceiver
     if (packet.last && !this.hasEnded) {
       this.enter('draining');
       this.options.source.expectNothing();
-      this.writerCheck = this.options.checkWriter?.().then(
-        () => {
-          this.writerCheck = undefined;
-        },
-        (error: Error) => this.fail(error),
-      );
+      this.writerCheck = this.options.writerCheck && new FinalWriterCheck(this.options.writerCheck, this);
     }
     const closesSynced = packet.last && (this.options.syncOnClose || writer.hasSyncedBytes);
     const syncNumber = packet.sync || closesSynced ? writer.sync(packet.last) : 0;
@@ -444,11 +460,10 @@ export class BlockReceiver
     const { timer, downstream, options } = this;
     if (timer === undefined || this.closing !== null || this.inPipeline === null) return;
     const { activity } = this.inPipeline.writer;
-    const awaitsAck = options.acks && downstream !== null && Number.isFinite(downstream.awaitedSinceMs);
     if (this.flow === 'throttled' && options.share.isLimited === true) timer.enter(Step.bandwidthLimit);
     else if (activity !== 'idle') timer.enter(activity === 'syncing' ? Step.sync : Step.disk);
-    else if (awaitsAck || downstream?.hasRoom(RESUME_FRACTION) === false) timer.enter(Step.nextDatanode);
-    else timer.enter(this.writerCheck === undefined ? Step.client : Step.leader);
+    else if (this.awaitsSuccessor || downstream?.hasRoom(RESUME_FRACTION) === false) timer.enter(Step.nextDatanode);
+    else timer.enter(this.writerCheck?.isConfirmed === false ? Step.leader : Step.client);
   }
 
   private resumeIfRoom(): void {

@@ -124,6 +124,11 @@ export class DownstreamDatanode {
     return this.unsentBytes === 0 && !this.connection.hasSentWithin(this.readTimeoutMs * IDLE_FRACTION);
   }
 
+  /** The timeout for the next ack begins again. */
+  postponeTimeout(): void {
+    this.connection.expectResponses();
+  }
+
   private expectAcks(listener: DownstreamListener): void {
     this.connection.expectResponses();
     this.connection.pull(() => {

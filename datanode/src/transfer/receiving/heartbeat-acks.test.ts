@@ -27,6 +27,8 @@ test('heartbeat acks are sent while an ack is late, until the deadline', () => {
   };
   heartbeats.packetReceived();
   assert.deepEqual([1000, 1000, 8000, 60_000].map(sentWithin), [0, 1, 8, 0]);
+  heartbeats.postponeDeadline();
+  assert.deepEqual([1000, 60_000].map(sentWithin), [1, 8]);
   heartbeats.packetAcknowledged();
   assert.deepEqual([1000, 1000].map(sentWithin), [0, 1]);
   source.owesAck = false;

@@ -46,6 +46,11 @@ export class HeartbeatAcks {
     this.waitedMs = 0;
   }
 
+  /** The time until the deadline begins again, without a gap in the heartbeat acks. */
+  postponeDeadline(): void {
+    this.waitedMs = Math.min(this.waitedMs, INTERVAL_MS);
+  }
+
   stop(): void {
     this.task.stop();
   }

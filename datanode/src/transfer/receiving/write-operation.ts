@@ -9,7 +9,7 @@ import {
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import type { DataConnection } from '@rfs/protocol/transfer';
 import { type Block, formatBlock } from '../../store/index.js';
-import { requireCurrentWriter } from '../current-writer.js';
+import { CUT_OFF_MS, requireCurrentWriter } from '../current-writer.js';
 import { fairShareClientIdOf } from '../fair-share.js';
 import type { OpenForWriteRequest } from '../main-thread-calls.js';
 import {
@@ -25,6 +25,7 @@ import { BlockReceiver } from './block-receiver.js';
 import { DownstreamDatanode, pipelineTimeoutMs } from './downstream.js';
 import { acceptsHeartbeatAcks } from './heartbeat-acks.js';
 import { slowPeerReportName } from './peer-latencies.js';
+import { isFromDfsClient } from './silent-successors.js';
 
 /** The expected length of a new replica if the request does not have it. */
 const ESTIMATED_BLOCK_BYTES = 128 * 1024 * 1024;
@@ -59,10 +60,17 @@ export async function writeBlock(
     throw error;
   };
   const stamped = { ...block, generationStamp: stampOf(request) || block.generationStamp };
-  const checkWriter = writer === undefined ? undefined : () => requireCurrentWriter(service, source, stamped, writer);
-  // PERF: a new replica does not count before it is finalized, so an ordinary pipeline is checked only then.
-  const isOrdinary = stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0;
-  if (checkWriter !== undefined && !(isOrdinary && service.access.isFresh(token))) await checkWriter().catch(refuse);
+  const check =
+    writer === undefined
+      ? undefined
+      : (limitMs?: number) => requireCurrentWriter(service, source, stamped, writer, limitMs);
+  if (check !== undefined) {
+    // PERF: a new replica does not count before it is finalized, so an ordinary pipeline is checked only then.
+    const isOrdinary = stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0;
+    if (!(isOrdinary && service.access.isFresh(token))) await check().catch(refuse);
+    // A namenode has just issued the token. A client avoids a datanode for later blocks only if it fails in a setup.
+    else if (await service.main.call('isWriterCheckFailing')) await check(CUT_OFF_MS).catch(refuse);
+  }
 
   if (fromClient && stage === Stage.PIPELINE_CLOSE_RECOVERY) {
     await service.main.call('recoverClose', block, stampOf(request), request.minBytesRcvd);
@@ -81,7 +89,11 @@ export async function writeBlock(
       heartbeatsForMs: acks && acceptsHeartbeatAcks(request) ? pipelineTimeoutMs(service, request) : undefined,
       user,
       maxBytes,
-      checkWriter,
+      writerCheck: check && {
+        clock: service.clock,
+        check,
+        mayLeave: request.targets.length > 0 && isFromDfsClient(request),
+      },
       isOnlyReplica: acks && request.targets.length === 0 && request.pipelineSize <= 1,
       plan: {
         kind: stage === Stage.TRANSFER_RBW ? 'joined' : 'finalized',

@@ -38,7 +38,7 @@ import type { DatanodeAvailabilityWaitQueue } from './datanode-wait-queue.js';
 import type { NextBlockIdPredictor } from './next-block-id-predictor.js';
 import { chooseAdditionalPipelineTargets, chooseTargetsForNewBlock, type PlacementDeps } from './placement.js';
 import type { ReplicaReportWaitQueue } from './replica-report-wait-queue.js';
-import { currentExclusions, expectsReturn } from './returning-datanodes.js';
+import { currentReplacementExclusions, expectsReturn } from './returning-datanodes.js';
 
 export interface BlockWriteDeps extends MutatingCallDeps, PlacementDeps {
   readonly blockTokens: BlockTokenIssuer;
@@ -313,15 +313,19 @@ export const blockWriteCalls = {
             storageId: request.existingStorageUuids[i] ?? '',
           })),
         );
-        const excluded = excludedDatanodes(blocks, currentExclusions(deps, request.excludes));
-        const storages = chooseAdditionalPipelineTargets(
-          deps,
-          file,
-          toBlockRef(request.blk).id,
-          existing,
-          excluded,
-          request.numAdditionalNodes,
-        );
+        const choose = (excludes: typeof request.excludes) =>
+          chooseAdditionalPipelineTargets(
+            deps,
+            file,
+            toBlockRef(request.blk).id,
+            existing,
+            excludedDatanodes(blocks, excludes),
+            request.numAdditionalNodes,
+          );
+        let storages = choose(request.excludes);
+        // A datanode that has failed for this writer may be sick although it has returned, so any other one that responds is better.
+        if (!storages.slice(existing.length).some(({ datanode }) => !datanode.isSilent))
+          storages = choose(currentReplacementExclusions(deps, request.excludes, file.expected, arrivedMs));
         const waits = storages.length === existing.length && expectsReturn(deps, request, arrivedMs);
         if (waits && deps.datanodeWaits.hold(context, () => resume(attempt))) return;
         // The caller can name any block here, and a token to copy it is as good as one to read it.

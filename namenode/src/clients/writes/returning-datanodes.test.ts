@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import { BlockManagerHarness } from '../../blocks/cluster.fixture.js';
 import { datanodeInfoMessage } from '../proto-conversion/datanodes.js';
 import type { PlacementDeps } from './placement.js';
-import { currentExclusions, currentNewBlockExclusions, expectsReturn } from './returning-datanodes.js';
+import { currentNewBlockExclusions, currentReplacementExclusions, expectsReturn } from './returning-datanodes.js';
+
+const currentExclusions = (deps: PlacementDeps, excludes: readonly DatanodeInfoProto[]): DatanodeInfoProto[] =>
+  currentReplacementExclusions(deps, excludes, [{ datanodeUuid: 'dn0' }], deps.clock.monotonicMs());
 
 function start(datanodes: number) {
   const cluster = new BlockManagerHarness().start(datanodes).lead();
@@ -73,4 +77,21 @@ test('for a new block, an exclusion also holds while the datanode is silent agai
   assert.equal(isExcluded(), false);
   for (let i = 0; i < 2; i++) cluster.silence(3000);
   assert.equal(isExcluded(), true);
+});
+
+test('a datanode that has returned is not its own replacement if it is silent again, or has failed long after its return', () => {
+  const { cluster, deps, request } = start(3);
+  const isExcluded = () => currentExclusions(deps, request.excludes).length > 0;
+  cluster.silence(6000, 0);
+  cluster.heartbeat(0);
+  assert.equal(isExcluded(), false);
+  cluster.silence(6000, 0);
+  assert.equal(isExcluded(), true);
+  for (let i = 0; i < 20; i++) cluster.silence(3000);
+  assert.equal(isExcluded(), true);
+  assert.deepEqual(
+    currentReplacementExclusions(deps, request.excludes, [], cluster.nowMs),
+    [],
+    'it left an earlier pipeline',
+  );
 });

@@ -17,33 +17,50 @@ const RETURN_TIMEOUT_MS = 40_000;
 const EXCLUSION_EXPIRY_MS = 600_000;
 
 /**
- * Omits the exclusions of datanodes that have returned since a namenode described them to the writer. If such a datanode
- * fails again, the writer adds its newer description, so it is offered only once for each return.
+ * Omits the exclusions of datanodes that have returned since a namenode described them to the writer, and are still back.
+ * If such a datanode fails again, the writer adds its newer description, so it is offered only once for each return.
+ * @param earliestReturnMs before this monotonic time, a return of the datanode does not count
  */
-export function currentExclusions(
+function currentExclusions(
   { blocks, clock }: Deps,
   excludes: readonly DatanodeInfoProto[],
+  earliestReturnMs: (uuid: string) => number,
 ): DatanodeInfoProto[] {
   const wallMinusMonotonicMs = clock.nowMs() - clock.monotonicMs();
   return excludes.filter(({ id, lastUpdate }) => {
     const datanode = blocks.datanodes.get(id.datanodeUuid);
     if (datanode === undefined || !lastUpdate) return true;
+    const { alive, isSilent, isShuttingDown, returnedMs, uuid } = datanode;
+    if (!alive || isSilent || isShuttingDown || returnedMs < earliestReturnMs(uuid)) return true;
     // Both times are rounded to milliseconds.
-    return lastUpdate + 2 >= datanode.returnedMs + wallMinusMonotonicMs;
+    return lastUpdate + 2 >= returnedMs + wallMinusMonotonicMs;
   });
 }
 
 /**
- * Like {@link currentExclusions}, for a new block. Here Hadoop's client keeps its first description of a datanode that
- * fails again. So an exclusion also stays if the datanode is away again, or if it must have been renewed since the return.
+ * The exclusions that still hold for a replacement in a pipeline. A datanode that is still in the recorded pipeline has only
+ * just failed, so an earlier return says nothing about it, even if it sends heartbeats.
+ * @param arrivedMs when the call arrived, in monotonic ms
+ */
+export function currentReplacementExclusions(
+  deps: Deps,
+  excludes: readonly DatanodeInfoProto[],
+  pipeline: readonly { readonly datanodeUuid: string }[],
+  arrivedMs: number,
+): DatanodeInfoProto[] {
+  return currentExclusions(deps, excludes, (uuid) =>
+    pipeline.some(({ datanodeUuid }) => datanodeUuid === uuid)
+      ? arrivedMs - RETURN_TIMEOUT_MS
+      : Number.NEGATIVE_INFINITY,
+  );
+}
+
+/**
+ * The exclusions that still hold for a new block. Here Hadoop's client keeps its first description of a datanode that fails
+ * again. So an exclusion also stays if it must have been renewed since the return.
  */
 export function currentNewBlockExclusions(deps: Deps, excludes: readonly DatanodeInfoProto[]): DatanodeInfoProto[] {
-  const current = new Set(currentExclusions(deps, excludes));
-  return excludes.filter((info) => {
-    if (current.has(info)) return true;
-    const { alive, isSilent, isShuttingDown, returnedMs } = deps.blocks.datanodes.get(info.id.datanodeUuid)!;
-    return !alive || isSilent || isShuttingDown || deps.clock.monotonicMs() - returnedMs > EXCLUSION_EXPIRY_MS;
-  });
+  return currentExclusions(deps, excludes, () => deps.clock.monotonicMs() - EXCLUSION_EXPIRY_MS);
 }
 
 /**

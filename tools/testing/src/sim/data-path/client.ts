@@ -290,15 +290,16 @@ export class DataPathClient {
     ledger.excuseLosses([file]);
   }
 
-  /** Returns a check that no stalled disk has broken the pipeline that is open now. Each recovery changes the stamp. */
+  /** Returns a check that no stalled disk or paused namenode has broken the pipeline that is open now. Each recovery changes the stamp. */
   private watchPipeline(file: LedgerFile): () => void {
     const last = this.ledger.inodeOf(file).blocks.at(-1);
     const stamp = last?.stamp;
+    const { scenario } = this.world.plan;
     return () =>
       assertInvariant(
-        this.world.plan.scenario !== 'stalled disks' || last?.stamp === stamp,
+        (scenario !== 'stalled disks' && scenario !== 'paused namenodes') || last?.stamp === stamp,
         'open pipeline',
-        () => `a stalled disk has broken the pipeline of ${file.path}`,
+        () => `${scenario} have broken the pipeline of ${file.path}`,
       );
   }
 

@@ -15,6 +15,8 @@ import type { DataPathWorld } from './world.js';
 const ROLLING_PAUSE_MS = 4000;
 const SHORT_PAUSE_MS = 15_000;
 const [DISK_STALL_MS, BETWEEN_STALLS_MS] = [25_000, 5000];
+/** This is longer than the timeouts of a pipeline, and too short for a lease to expire. */
+const NAMENODE_PAUSE_MS = 30_000;
 const POLL_MS = 250;
 /** After a power cut, half of the machines return within this time. */
 const REBOOT_MS = 500;
@@ -60,12 +62,11 @@ export class DataPathNemesis {
     if (scenario === 'mixed') return this.strikeLater();
     if (scenario === 'short pauses') return this.pauseInTurn();
     if (scenario === 'stalled disks') return this.stallInTurn();
+    if (scenario === 'paused namenodes') return this.pauseNamenodesRepeatedly();
     if (scenario === 'silent datanode' && preludeMs > 0) await this.playPrelude();
     world.protectsWritersFromMs = world.site.scheduler.nowMs;
     if (scenario === 'rolling restart') return this.restartInTurn(0);
-    this.after(random.below(durationMs / 8), () =>
-      this.strike(pick(random, ['pause a datanode', 'isolate a datanode']), Number.POSITIVE_INFINITY),
-    );
+    this.after(random.below(durationMs / 8), () => this.strike(world.plan.silence, Number.POSITIVE_INFINITY));
   }
 
   /** Repairs everything. No new faults happen. */
@@ -119,7 +120,11 @@ export class DataPathNemesis {
 
   private strike(fault: DataPathFault, forMs: number, machine = pick(this.random, this.world.datanodes)): void {
     this.world.site.logOf('nemesis').info(fault, { datanode: machine.host.name, forMs });
-    const repair = this.inject[fault](machine, forMs);
+    this.lastFor(forMs, this.inject[fault](machine, forMs));
+  }
+
+  /** Counts a fault that has begun, and schedules its end. */
+  private lastFor(forMs: number, repair: Repair | undefined): void {
     this.faults++;
     if (repair === undefined) return;
     this.repairs.add(repair);
@@ -140,6 +145,13 @@ export class DataPathNemesis {
     this.after(BETWEEN_STALLS_MS, () => {
       this.strike('hung disk', DISK_STALL_MS);
       this.after(DISK_STALL_MS, () => this.stallInTurn());
+    });
+  }
+
+  private pauseNamenodesRepeatedly(): void {
+    this.after(BETWEEN_STALLS_MS + this.random.below(BETWEEN_STALLS_MS), () => {
+      for (const member of this.world.cluster.members) this.lastFor(NAMENODE_PAUSE_MS, this.pause(member));
+      this.after(NAMENODE_PAUSE_MS, () => this.pauseNamenodesRepeatedly());
     });
   }
 
@@ -204,24 +216,16 @@ export class DataPathNemesis {
       });
       return undefined;
     },
-    'pause a namenode': () => {
-      const process = pick(this.random, this.world.cluster.members).running?.process;
-      process?.pause();
-      return () => process?.resume(this.random);
-    },
+    'pause a namenode': () => this.pause(pick(this.random, this.world.cluster.members)),
     'cut a link': ({ host }) => {
       const link = [host.endpoint, pick(this.random, this.endpoints)] as const;
       return this.cut([this.random.below(2) === 0 ? link : [link[1], link[0]]]);
     },
-    'isolate a datanode': ({ host: { endpoint } }) =>
-      this.cut(
-        this.endpoints.flatMap(
-          (other) =>
-            [
-              [endpoint, other],
-              [other, endpoint],
-            ] as const,
-        ),
+    'isolate a datanode': (machine) => this.cutOff(machine, this.endpoints),
+    'cut a datanode off the namenodes': (machine) =>
+      this.cutOff(
+        machine,
+        this.world.cluster.members.map(({ endpoint }) => endpoint),
       ),
     'lose packets': () => {
       const { network } = this.world.cluster;
@@ -264,6 +268,23 @@ export class DataPathNemesis {
   private crash(member: SimMember): void {
     const { cluster, plan } = this.world;
     if (member.isOn) cluster.crash(member, this.random.below(plan.outageMs));
+  }
+
+  private pause({ running }: SimMember): Repair {
+    running?.process.pause();
+    return () => running?.process.resume(this.random);
+  }
+
+  private cutOff({ host: { endpoint } }: DatanodeMachine, others: readonly number[]): Repair {
+    return this.cut(
+      others.flatMap(
+        (other) =>
+          [
+            [endpoint, other],
+            [other, endpoint],
+          ] as const,
+      ),
+    );
   }
 
   private get endpoints(): number[] {

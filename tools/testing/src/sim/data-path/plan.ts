@@ -30,13 +30,16 @@ const LOSSES = ['power cut', 'lose unsynced bytes', 'failed disk'] as const;
 /**
  * Runs with a single kind of fault, in which more is promised. In the first two, no write may fail or wait for more than one
  * timeout. A silent datanode may follow any outages. Pauses that are shorter than the timeout must not disturb an idle writer.
- * Disks that stall for longer than the clients' timeout, but not the datanodes', must not disturb an open pipeline. Other runs mix their faults.
+ * Disks that stall for longer than the clients' timeout, but not the datanodes', must not disturb an open pipeline.
+ * Nor must namenodes that pause for longer than all timeouts, with block tokens. Other runs mix their faults.
  */
-const SCENARIOS = ['rolling restart', 'silent datanode', 'short pauses', 'stalled disks'] as const;
+const SCENARIOS = ['rolling restart', 'silent datanode', 'short pauses', 'stalled disks', 'paused namenodes'] as const;
+/** How the datanode of the scenario 'silent datanode' fails. */
+const SILENCES = ['pause a datanode', 'isolate a datanode', 'cut a datanode off the namenodes'] as const;
 const JOBS = ['create', 'append', 'truncate', 'read', 'replicate', 'recover', 'delete'] as const;
 const STEPS = ['write', 'hflush', 'hsync', 'idle'] as const;
 
-export type DataPathFault = (typeof OUTAGES)[number] | (typeof LOSSES)[number];
+export type DataPathFault = (typeof OUTAGES)[number] | (typeof LOSSES)[number] | (typeof SILENCES)[number];
 export type ClientJob = (typeof JOBS)[number];
 export type WriterStep = (typeof STEPS)[number];
 
@@ -52,8 +55,9 @@ export function drawPlan(seed: number) {
   const one = <const T>(...choices: T[]): T => pick(random, choices);
   const weighted = <T>(all: readonly T[], ...weights: number[]): T[] =>
     all.flatMap((each) => Array<T>(one(...weights)).fill(each));
-  const scenario = one(...SCENARIOS, ...Array<'mixed'>(11).fill('mixed'));
+  const scenario = one(...SCENARIOS, ...Array<'mixed'>(10).fill('mixed'));
   const isStriped = scenario === 'mixed' && one(true, false, false, false);
+  const pausesNamenodes = scenario === 'paused namenodes';
   const bytesPerChecksum = one(16, 64, 512);
   const faults: DataPathFault[] = [
     one(...OUTAGES),
@@ -104,15 +108,20 @@ export function drawPlan(seed: number) {
     writeBytes: one(40, 1500, 10_000),
     socketBufferBytes: one(700, 8192, 1 << 20),
     socketTimeoutMs:
-      scenario === 'short pauses' ? 60_000 : scenario === 'stalled disks' ? 3000 : one(3000, 10_000, 60_000),
+      scenario === 'short pauses'
+        ? 60_000
+        : scenario === 'stalled disks' || pausesNamenodes
+          ? 3000
+          : one(3000, 10_000, 60_000),
     /** Half of all truncates follow a snapshot, so that the last block is copied. */
     takesSnapshots: one(true, false, false),
-    hasBlockTokens: one(true, false, false),
+    hasBlockTokens: one(true, false, false) || pausesNamenodes,
     syncsOnClose: one(true, false, false, false),
     replacesDatanodes: scenario === 'mixed' ? one('DEFAULT', 'ALWAYS', 'NEVER') : 'DEFAULT',
     isBestEffort: scenario === 'mixed' && one(true, false),
     /** The datanodes wait for this long or for the clients' timeout, whichever is longer. */
-    minDatanodeTimeoutMs: scenario === 'stalled disks' ? 60_000 : one(3000, 3000, 60_000),
+    minDatanodeTimeoutMs: scenario === 'stalled disks' ? 60_000 : pausesNamenodes ? 3000 : one(3000, 3000, 60_000),
+    silence: one(...SILENCES),
   };
 }
 

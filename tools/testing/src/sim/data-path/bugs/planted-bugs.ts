@@ -27,6 +27,7 @@ const RECEIVER = 'datanode/dist/transfer/receiving/block-receiver.js';
 const RESPONDER = 'datanode/dist/transfer/receiving/packet-responder.js';
 const DOWNSTREAM = 'datanode/dist/transfer/receiving/downstream.js';
 const HEARTBEATS = 'datanode/dist/transfer/receiving/heartbeat-acks.js';
+const FINAL_CHECK = 'datanode/dist/transfer/receiving/final-writer-check.js';
 const WRITER = 'datanode/dist/store/writing/replica-writer.js';
 const RECOVERY = 'datanode/dist/recovery/block-recovery.js';
 const STORE_RECOVERY = 'datanode/dist/store/writing/block-recovery.js';
@@ -145,6 +146,18 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
   'each datanode sends heartbeat acks': {
     needs: ({ scenario }) => scenario === 'stalled disks',
     patches: [{ module: HEARTBEATS, right: 'request.pipelineSize === request.targets.length + 1', wrong: 'true' }],
+  },
+  'a datanode that is cut off from the namenodes keeps its writer waiting': {
+    needs: (plan) =>
+      plan.scenario === 'silent datanode' &&
+      plan.silence === 'cut a datanode off the namenodes' &&
+      plan.hasBlockTokens &&
+      plan.socketTimeoutMs === 60_000,
+    patches: [{ module: FINAL_CHECK, right: '!this.options.mayLeave', wrong: 'true' }],
+  },
+  'an outage of the namenodes breaks a pipeline': {
+    needs: ({ scenario }) => scenario === 'paused namenodes',
+    patches: [{ module: FINAL_CHECK, right: 'this.postponedMs < MAX_POSTPONED_MS', wrong: 'false' }],
   },
   'a deletion is sent without the last check of redundancy': {
     needs: ({ jobs, thinkMs }) => thinkMs < 1000 && jobs.filter((job) => job === 'replicate').length > 1,
