@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { PLANTED_BUGS, type PlantedBug } from './bugs/planted-bugs.js';
 import { findPlantedBug } from './bugs/search.js';
+import { simCommandOf } from './commands.js';
 import type { SimOptions, SimReport } from './options.js';
 import { drawSimPlan } from './plan.js';
 import { runClusterSimulation, SIM_EVENTS } from './simulate.js';
@@ -73,7 +74,7 @@ const printLine = (text: string): void => {
 if (values.help) printLine(HELP);
 else if (values.starts !== undefined) await simulateAllVolumes(Number(values.starts));
 else if (values.bug === undefined) simulateAll();
-else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) search(bug);
+else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) await search(bug);
 
 function simulateAll(): void {
   const { faults, think, datanodes, racks, workers, nameservices, namenodes } = values;
@@ -122,23 +123,8 @@ async function simulateAllVolumes(starts: number): Promise<void> {
 
 /** The command that repeats this run. */
 function again(seed: number): string {
-  const given = (
-    ['events', 'faults', 'think', 'datanodes', 'racks', 'workers', 'nameservices', 'namenodes'] as const
-  ).filter((name) => values[name] !== undefined);
-  return [
-    'npm run sim -- --seed',
-    seed,
-    ...given.map((name) => `--${name} ${values[name]}`),
-    ...(values.upgrades ? ['--upgrades'] : []),
-    ...(values.groups ? ['--groups'] : []),
-    ...(values.ring ? ['--ring'] : []),
-    ...(values.remote ? ['--remote'] : []),
-    ...(values.backups ? ['--backups'] : []),
-    ...(values.zones ? ['--zones'] : []),
-    ...(values.policies ? ['--policies'] : []),
-    ...(values.caches ? ['--caches'] : []),
-    ...(values.retains ? ['--retains'] : []),
-  ].join(' ');
+  const { seed: _seed, runs: _runs, ...flags } = values;
+  return simCommandOf(seed, flags);
 }
 
 function describeWorld(options: SimOptions): string {
@@ -149,14 +135,10 @@ function describeWorld(options: SimOptions): string {
   return `${JSON.stringify(rest)}\n  faults: ${faultKinds}\n  jobs: ${jobKinds}`;
 }
 
-function search(bug: PlantedBug): void {
-  const { drawn, run, violation } = findPlantedBug(bug, first, runs);
-  const outcome =
-    violation === undefined
-      ? 'not found'
-      : `seed ${first + drawn - 1} at event ${violation.atEvent}: ${violation.message.split('\n')[0]}`;
-  printLine(`${bug.name}: ${drawn} seeds drawn, ${run} run; ${outcome}`);
-  if (violation === undefined) process.exitCode = 1;
+async function search(bug: PlantedBug): Promise<void> {
+  const { isPassed, text } = await findPlantedBug(bug, first, runs);
+  printLine(`${bug.name}: ${text}`);
+  if (!isPassed) process.exitCode = 1;
 }
 
 function lineOf(report: SimReport): string {

@@ -8,10 +8,10 @@ const RUNS = 200;
 
 describe('the simulation detects deliberately injected bugs', () => {
   for (const bug of PLANTED_BUGS) {
-    test(bug.name, (t) => {
-      const { drawn, run, violation } = findPlantedBug(bug, 1, RUNS);
-      assert.ok(violation !== undefined, `npm run sim -- --bug "${bug.name}" --runs ${RUNS}`);
-      t.diagnostic(`${drawn} seeds drawn, ${run} run: ${violation.message}`);
+    test(bug.name, async (t) => {
+      const { isPassed, text } = await findPlantedBug(bug, 1, RUNS);
+      assert.ok(isPassed, `${text}\nnpm run sim -- --bug "${bug.name}" --runs ${RUNS}`);
+      t.diagnostic(text);
     });
   }
 });

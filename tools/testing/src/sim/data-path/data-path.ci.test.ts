@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { dataPathCommandOf } from '../commands.js';
 import { runDataPathSimulation } from './simulation.js';
 
 /** Short runs with different faults. */
@@ -8,7 +9,7 @@ const SEEDS = [9, 3, 13, 14];
 for (const seed of SEEDS) {
   test(`the data path keeps its guarantees with seed ${seed}`, async () => {
     const { violation, flushes, faults } = await runDataPathSimulation(seed);
-    assert.equal(violation, undefined, `${violation?.message}; npm run sim:data -- --seed ${seed} --log`);
+    assert.equal(violation, undefined, `${violation?.message}; ${dataPathCommandOf(seed)}`);
     assert.ok(flushes > 0 && faults > 0);
   });
 }

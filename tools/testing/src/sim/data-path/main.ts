@@ -1,4 +1,5 @@
 import { parseArgs } from 'node:util';
+import { dataPathCommandOf } from '../commands.js';
 import { DATA_PATH_BUGS } from './bugs/planted-bugs.js';
 
 const HELP = `npm run sim:data -- [options]
@@ -44,7 +45,7 @@ async function simulateAll(): Promise<void> {
         `${faults} faults, ${files} files, ${flushes} flushes, ${reads} reads, ${failedWrites} writers failed, trace ${trace}`,
     );
     if (violation === undefined) continue;
-    printLine(`  ${violation.message}\n  again: npm run sim:data -- --seed ${seed} --log`);
+    printLine(`  ${violation.message}\n  again: ${dataPathCommandOf(seed)}`);
     process.exitCode = 1;
   }
 }
@@ -52,10 +53,8 @@ async function simulateAll(): Promise<void> {
 async function findBugs(part: string): Promise<void> {
   const { findDataPathBug } = await import('./bugs/search.js');
   for (const name of Object.keys(DATA_PATH_BUGS).filter((each) => part === 'all' || each.includes(part))) {
-    const found = await findDataPathBug(name, first, runs, printLog);
-    printLine(
-      `${name}: ${found ? `found by seed ${found.seed}, in run ${found.runs} (${found.violation.message})` : 'missed'}`,
-    );
-    if (found === undefined) process.exitCode = 1;
+    const { isPassed, text } = await findDataPathBug(name, first, runs, printLog);
+    printLine(`${name}: ${text}`);
+    if (!isPassed) process.exitCode = 1;
   }
 }

@@ -8,8 +8,8 @@ const RUNS = 500;
 
 for (const name of Object.keys(DATA_PATH_BUGS)) {
   test(`ordinary seeds find a planted bug: ${name}`, async (t) => {
-    const found = await findDataPathBug(name, 1, RUNS);
-    assert.ok(found !== undefined, `npm run sim:data -- --bug "${name}" --runs ${RUNS}`);
-    t.diagnostic(`seed ${found.seed}: ${found.violation.message}`);
+    const { isPassed, text } = await findDataPathBug(name, 1, RUNS);
+    assert.ok(isPassed, `${text}\nnpm run sim:data -- --bug "${name}" --runs ${RUNS}`);
+    t.diagnostic(text);
   });
 }

@@ -1,4 +1,6 @@
 import { register } from 'node:module';
+import { type BugSearchResult, type BugSearchTarget, searchForBug } from '../../bug-search.js';
+import { dataPathCommandOf } from '../../commands.js';
 import { ACTIVE_BUG, DATA_PATH_BUGS } from './planted-bugs.js';
 
 register('./loader.js', import.meta.url);
@@ -6,17 +8,23 @@ const { drawPlan } = await import('../plan.js');
 const { runDataPathSimulation } = await import('../simulation.js');
 
 /**
- * Runs seeds from `first` on until one finds the bug. Returns that seed and what it has found, or undefined after `runs` runs.
- * No module of the product may be loaded before this one.
+ * {@link searchForBug} with ordinary seeds of the data path. No module of the product may be loaded before this one.
+ * @param print gets the logs of the runs with the bug
  */
-export async function findDataPathBug(name: string, first: number, runs: number, print?: (line: string) => void) {
-  Reflect.set(globalThis, ACTIVE_BUG, name);
+export function findDataPathBug(
+  name: string,
+  first: number,
+  runs: number,
+  print?: (line: string) => void,
+): Promise<BugSearchResult> {
   const { needs = () => true } = DATA_PATH_BUGS[name]!;
-  for (let [seed, run] = [first, 0]; run < runs; seed++) {
-    if (!needs(drawPlan(seed))) continue;
-    run++;
-    const { violation } = await runDataPathSimulation(seed, print);
-    if (violation !== undefined) return { seed, runs: run, violation };
-  }
-  return undefined;
+  const target: BugSearchTarget = {
+    fits: (seed) => needs(drawPlan(seed)),
+    run: async (seed, isPlanted) => {
+      Reflect.set(globalThis, ACTIVE_BUG, isPlanted ? name : undefined);
+      return (await runDataPathSimulation(seed, isPlanted ? print : undefined)).violation;
+    },
+    commandOf: dataPathCommandOf,
+  };
+  return searchForBug(target, first, runs);
 }
