@@ -1,9 +1,11 @@
 import { parseArgs } from 'node:util';
+import { systemClock } from '@rfs/base/system';
 import { PLANTED_BUGS, type PlantedBug } from './bugs/planted-bugs.js';
 import { findPlantedBug } from './bugs/search.js';
 import { simCommandOf } from './commands.js';
 import type { SimOptions, SimReport } from './options.js';
 import { drawSimPlan } from './plan.js';
+import { runSeeds, type SeedRunnerDeps, selectSeeds } from './seed-runner.js';
 import { runClusterSimulation, SIM_EVENTS } from './simulate.js';
 import { runVolumeSimulation } from './volumes/volume-simulation.js';
 
@@ -14,6 +16,7 @@ its own world: the machines, the kinds of faults and jobs, their rates, timeouts
 
   --seed S     the first seed [1]
   --runs R     so many seeds, from the first on [1]
+  --minutes M  instead of --runs: new seeds for so long, until one fails; the first is random without --seed
   --events N   events of a run, before all is left to become well again [${SIM_EVENTS}]
   --faults MS  between two faults, on average; 0 for none [as the seed says]
   --think MS   between two wishes of a client, on average [as the seed says]
@@ -39,8 +42,9 @@ its own world: the machines, the kinds of faults and jobs, their rates, timeouts
 
 const { values } = parseArgs({
   options: {
-    seed: { type: 'string', default: '1' },
-    runs: { type: 'string', default: '1' },
+    seed: { type: 'string' },
+    runs: { type: 'string' },
+    minutes: { type: 'string' },
     events: { type: 'string', default: String(SIM_EVENTS) },
     faults: { type: 'string' },
     think: { type: 'string' },
@@ -65,18 +69,19 @@ const { values } = parseArgs({
   },
 });
 
-const first = Number(values.seed);
-const runs = Number(values.runs);
+const seeds = selectSeeds(values);
+const { first, runs } = seeds;
+if (values.minutes !== undefined && values.bug !== undefined) throw new Error('--minutes and --bug exclude each other');
 const printLine = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
 
 if (values.help) printLine(HELP);
 else if (values.starts !== undefined) await simulateAllVolumes(Number(values.starts));
-else if (values.bug === undefined) simulateAll();
+else if (values.bug === undefined) await simulateAll();
 else for (const bug of PLANTED_BUGS) if (values.bug === 'all' || bug.name.includes(values.bug)) await search(bug);
 
-function simulateAll(): void {
+async function simulateAll(): Promise<void> {
   const { faults, think, datanodes, racks, workers, nameservices, namenodes } = values;
   const options = {
     events: Number(values.events),
@@ -97,34 +102,33 @@ function simulateAll(): void {
     ...(values.caches && { caches: true }),
     ...(values.retains && { retains: true }),
   };
-  for (let seed = first; seed < first + runs; seed++) {
-    if (values.world) {
-      printLine(describeWorld({ seed, ...options }));
-      continue;
-    }
+  if (values.world) {
+    for (let seed = first; seed < first + runs; seed++) printLine(describeWorld({ seed, ...options }));
+    return;
+  }
+  await runSelectedSeeds((seed) => {
     const report = runClusterSimulation({ seed, ...options });
     printLine(lineOf(report));
-    if (report.violation === undefined) continue;
-    printLine(`  ${report.violation.message}\n  again: ${again(seed)}`);
-    process.exitCode = 1;
-  }
+    return report.violation?.message;
+  });
 }
 
-async function simulateAllVolumes(starts: number): Promise<void> {
-  for (let seed = first; seed < first + runs; seed++) {
+function simulateAllVolumes(starts: number): Promise<void> {
+  return runSelectedSeeds(async (seed) => {
     const { mistakes, violation } = await runVolumeSimulation(seed, starts);
     const count = Object.values(mistakes).reduce((sum, times) => sum + times, 0);
     printLine(
-      `seed ${seed}: ${violation ? `${violation.message} at start ${violation.atStart}` : 'well'}; ${count} mistakes`,
+      `seed ${seed}: ${violation ? `${violation.check} at start ${violation.atStart}` : 'well'}; ${count} mistakes`,
     );
-    if (violation !== undefined) process.exitCode = 1;
-  }
+    return violation?.message;
+  });
 }
 
-/** The command that repeats this run. */
-function again(seed: number): string {
-  const { seed: _seed, runs: _runs, ...flags } = values;
-  return simCommandOf(seed, flags);
+async function runSelectedSeeds(run: SeedRunnerDeps['run']): Promise<void> {
+  const { seed: _seed, runs: _runs, minutes: _minutes, ...flags } = values;
+  const commandOf = (seed: number): string => simCommandOf(seed, flags);
+  if (!(await runSeeds(seeds, { run, commandOf, print: printLine, monotonicMs: () => systemClock.monotonicMs() })))
+    process.exitCode = 1;
 }
 
 function describeWorld(options: SimOptions): string {

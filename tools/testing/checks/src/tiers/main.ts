@@ -58,7 +58,7 @@ async function executeAll(runs: readonly TierRun[]): Promise<boolean> {
       failed++;
       const lines = outcome.output.split('\n');
       print(lines.slice(-FAILURE_TAIL_LINES).join('\n').replace(/^/gm, '  | '));
-      const details = lines.filter((line) => /^(WRONG|FAILED:|logs:|repeat:) /.test(line));
+      const details = lines.filter((line) => /^(WRONG|FAILED:|logs:|repeat:| {2}again:) /.test(line));
       const repeat = `repeat the run: ${command.join(' ')}`;
       notes.push([`FAILED: ${name}: ${outcome.reason}`, ...details, `output: ${logFile}`, repeat].join('\n  '));
     }

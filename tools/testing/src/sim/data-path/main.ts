@@ -1,5 +1,7 @@
 import { parseArgs } from 'node:util';
+import { systemClock } from '@rfs/base/system';
 import { dataPathCommandOf } from '../commands.js';
+import { runSeeds, selectSeeds } from '../seed-runner.js';
 import { DATA_PATH_BUGS } from './bugs/planted-bugs.js';
 
 const HELP = `npm run sim:data -- [options]
@@ -8,35 +10,38 @@ Runs the product's clients and datanodes in one process, with faults. The seed d
 
   --seed S     the first seed [1]
   --runs R     so many seeds, from the first on [1]
+  --minutes M  instead of --runs: new seeds for so long, until one fails; the first is random without --seed
   --log        prints the faults, the logs of all datanodes and clients, and what the seed has drawn
   --bug NAME   look for the planted bugs whose names contain this; "all" for each
 `;
 
 const { values } = parseArgs({
   options: {
-    seed: { type: 'string', default: '1' },
-    runs: { type: 'string', default: '1' },
+    seed: { type: 'string' },
+    runs: { type: 'string' },
+    minutes: { type: 'string' },
     log: { type: 'boolean', default: false },
     bug: { type: 'string' },
     help: { type: 'boolean', default: false },
   },
 });
 
-const first = Number(values.seed);
-const runs = Number(values.runs);
+const seeds = selectSeeds(values);
+const { first, runs } = seeds;
+if (values.minutes !== undefined && values.bug !== undefined) throw new Error('--minutes and --bug exclude each other');
 const printLine = (text: string): void => {
   process.stdout.write(`${text}\n`);
 };
 const printLog = values.log ? printLine : undefined;
 
-// The product is imported late, because bugs are planted while it is loaded.
+// The simulation is imported late, because bugs are planted while it is loaded.
 if (values.help) printLine(HELP);
 else if (values.bug === undefined) await simulateAll();
 else await findBugs(values.bug);
 
 async function simulateAll(): Promise<void> {
   const { runDataPathSimulation } = await import('./simulation.js');
-  for (let seed = first; seed < first + runs; seed++) {
+  const run = async (seed: number): Promise<string | undefined> => {
     const { plan, violation, events, simulatedMs, ...report } = await runDataPathSimulation(seed, printLog);
     const { files, flushes, reads, failedWrites, faults, trace } = report;
     printLog?.(JSON.stringify(plan));
@@ -44,10 +49,17 @@ async function simulateAll(): Promise<void> {
       `seed ${seed} (${plan.scenario}): ${violation?.check ?? 'well'}; ${events} events, ${Math.round(simulatedMs / 1000)} s simulated, ` +
         `${faults} faults, ${files} files, ${flushes} flushes, ${reads} reads, ${failedWrites} writers failed, trace ${trace}`,
     );
-    if (violation === undefined) continue;
-    printLine(`  ${violation.message}\n  again: ${dataPathCommandOf(seed)}`);
+    return violation?.message;
+  };
+  if (
+    !(await runSeeds(seeds, {
+      run,
+      commandOf: dataPathCommandOf,
+      print: printLine,
+      monotonicMs: () => systemClock.monotonicMs(),
+    }))
+  )
     process.exitCode = 1;
-  }
 }
 
 async function findBugs(part: string): Promise<void> {

@@ -8,7 +8,7 @@ const { drawPlan } = await import('../plan.js');
 const { runDataPathSimulation } = await import('../simulation.js');
 
 /**
- * {@link searchForBug} with ordinary seeds of the data path. No module of the product may be loaded before this one.
+ * {@link searchForBug} with ordinary seeds of the data path. No module with a planted bug may be loaded before this one.
  * @param print gets the logs of the runs with the bug
  */
 export function findDataPathBug(
