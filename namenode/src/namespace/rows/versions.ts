@@ -19,7 +19,10 @@ export interface ReleaseLogVersions {
 /** The version that keeps replaced files private, and has the other rules that docs/reference/formats/store.md lists for it. */
 export const SAFE_DEFAULTS_LOG_VERSION = 2;
 
-export const NEWEST_LOG_VERSION: number = SAFE_DEFAULTS_LOG_VERSION;
+/** The version in which `concat` has the same limit of blocks as a write. */
+export const BOUNDED_CONCAT_LOG_VERSION = 3;
+
+export const NEWEST_LOG_VERSION: number = BOUNDED_CONCAT_LOG_VERSION;
 
 /** This release. Tests and the simulator also simulate the next release, to run rolling upgrades. */
 export const CURRENT_RELEASE_LOG_VERSIONS: ReleaseLogVersions = {

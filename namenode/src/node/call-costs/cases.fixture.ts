@@ -23,7 +23,7 @@ export interface CostCase<M extends ClientMethod> {
   readonly unsliced?: string;
 }
 
-const FILE_BLOCKS = 'handles all blocks of a file: dfs.namenode.fs-limits.max-blocks-per-file, or 100,000 after concat';
+const FILE_BLOCKS = 'handles all blocks of a file: dfs.namenode.fs-limits.max-blocks-per-file';
 const SNAPSHOTTABLE =
   'checks all snapshottable directories, which only superusers create, if the subtree has more inodes';
 const PERMISSIONS = "the permissions of the caller's subtree";

@@ -132,7 +132,7 @@ export const namenodeOptions = {
     key: 'dfs.namenode.fs-limits.max-blocks-per-file',
     type: integerSetting(1),
     default: '10000',
-    help: 'Maximum number of blocks in a file.',
+    help: 'Maximum number of blocks in a file, also after `concat`.',
   }),
   maximumObjects: defineOption({
     key: 'dfs.namenode.max.objects',

@@ -22,16 +22,14 @@ import { checkQuota } from '../../quotas/quota.js';
 import { hasTypeQuota, StorageTypeSpaces } from '../../quotas/storage-type-spaces.js';
 import type { Refusal } from '../../refusal.js';
 import { StoredBlockState } from '../../rows/records.js';
+import { BOUNDED_CONCAT_LOG_VERSION } from '../../rows/versions.js';
 import { zoneOf } from '../../tree/encryption.js';
 import { hasReservedInodesPrefix, hasReservedRawPrefix, splitPath } from '../../tree/path.js';
 import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { checkNotInSnapshot } from './snapshot-check.js';
 
-/**
- * The maximum number of blocks of a file after concat, unless the limit for written files is higher. HDFS has no such
- * limit, but here concat, truncate and setReplication handle all blocks of a file in one log entry.
- */
-const MAX_CONCAT_BLOCKS = 100_000;
+/** Before BOUNDED_CONCAT_LOG_VERSION, concat may give a file this many blocks, even if the limit is lower. */
+const EARLIER_MAX_BLOCKS = 100_000;
 
 export const concatCommands = {
   [CommandKind.CONCAT]: defineCommand({
@@ -70,8 +68,8 @@ function concat(context: NamespaceOpContext, command: ConcatCommand): true | Ref
     bytes += source.reservedBytes;
   }
   if (bytes > MAX_FILE_BYTES) return illegal(`concat: ${target.text} would have more than ${MAX_FILE_BYTES} bytes`);
-  const maxBlocks = Math.max(MAX_CONCAT_BLOCKS, view.limits.maxBlocksPerFile);
-  if (blocks > maxBlocks) return illegal(`concat: ${target.text} would have more than ${maxBlocks} blocks`);
+  const tooMany = checkBlockCount(view, target.text, blocks);
+  if (tooMany !== undefined) return tooMany;
   const full = checkQuota(file.parent, 0, space, null, growthByJoining(file, sources));
   if (full !== undefined) return full;
 
@@ -83,6 +81,18 @@ function concat(context: NamespaceOpContext, command: ConcatCommand): true | Ref
   for (const source of sources) view.feed.deleted(source);
   view.feed.closed(file, 0, FeedEventFlag.JOINED);
   return true;
+}
+
+/** HDFS has no such limit. But several calls handle all blocks of a file in one step, which must not outlast an election timeout. */
+function checkBlockCount({ state, limits }: NamespaceBatchView, path: string, blockCount: number): Refusal | undefined {
+  const maxBlocks = Math.max(
+    limits.maxBlocksPerFile,
+    state.version < BOUNDED_CONCAT_LOG_VERSION ? EARLIER_MAX_BLOCKS : 0,
+  );
+  if (blockCount <= maxBlocks) return undefined;
+  return illegal(
+    `concat: ${path} would have more than ${maxBlocks} blocks (dfs.namenode.fs-limits.max-blocks-per-file)`,
+  );
 }
 
 /** The additional space that the source's blocks use when they get the target's replication. */

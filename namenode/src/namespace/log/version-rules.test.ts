@@ -11,6 +11,7 @@ import {
   isRecordedAsSecure,
   liveOrSnapshotTreeAt,
 } from '../index.js';
+import { writeTestFile } from '../ops/erasure-coding/striped.fixture.js';
 
 const FILE = { clientName: 'c', createParent: true, replication: 1, blockSizeBytes: 1 << 20 };
 const STORAGES = [{ datanodeUuid: 'd', storageId: 's' }];
@@ -26,8 +27,8 @@ function atVersion(version: number): NamespaceHarness {
 const statusOf = ({ machine }: NamespaceHarness, path: string) =>
   orThrow(getFileInfo(liveOrSnapshotTreeAt(machine.tree, path), testCallerOf('root'), path, true)) ?? assert.fail(path);
 
-for (const version of [1, 2]) {
-  const isNew = version === 2;
+for (const version of [1, 2, 3]) {
+  const isNew = version >= 2;
   describe(`the rules that log version 2 has changed, in version ${version}`, () => {
     test('an exclusive mkdirs of an existing directory', () => {
       const harness = atVersion(version);
@@ -96,7 +97,7 @@ for (const version of [1, 2]) {
       harness.run('root', CommandKind.SET_SAFE_MODE, { on: true, restore: { backupMs: 0 } });
       assert.deepEqual([isValid(), harness.machine.state.version], [true, version]);
       harness.run('root', CommandKind.SET_SAFE_MODE, { on: true, restore: { backupMs: 0, revokesCredentials: true } });
-      assert.deepEqual([isValid(), harness.machine.state.version], [false, 2]);
+      assert.deepEqual([isValid(), harness.machine.state.version], [false, Math.max(version, 2)]);
       harness.run('root', CommandKind.SET_SAFE_MODE, { on: false });
       assert.equal(createS3Key(harness, 'NEW')(), true);
     });
@@ -125,4 +126,24 @@ test('credentials are revoked when security is switched on, and at no other reco
   assert.equal(survives([], true, false), true, 'the upgrade or migration of a secure cluster');
   assert.equal(survives([], false, false), true, 'the upgrade of an insecure cluster');
   assert.equal(survives([false, true], true, true), true, 'a member that was down during the switch');
+});
+
+test('from log version 3 on, concat has the limit of blocks that writes have, and a refusal keeps the sources', () => {
+  const outcomes = [2, 3].map((version) => {
+    const harness = atVersion(version);
+    harness.run('root', CommandKind.CONFIGURE, {
+      ...harness.machine.limits,
+      minBlockSizeBytes: 10,
+      maxBlocksPerFile: 3,
+    });
+    for (const path of ['/a', '/b']) writeTestFile(harness, path, [5]);
+    writeTestFile(harness, '/target', [5, 5]);
+    const concat = (source: string) =>
+      harness.outcome('alice', CommandKind.CONCAT, { target: '/target', sources: [source] });
+    return [concat('/a'), concat('/b'), getFileInfo(harness.machine.tree, testCallerOf('root'), '/b') !== undefined];
+  });
+  assert.deepEqual(outcomes, [
+    [true, true, false],
+    [true, 'HadoopIllegalArgumentException', true],
+  ]);
 });
