@@ -6,7 +6,8 @@ const KERNEL = 'kernel, sockets, event loop';
 const REST = 'the rest';
 /** A module belongs to the subsystem of the first pattern that matches. Any other module is charged to its caller. */
 const MODULE_PATTERNS: Readonly<Record<string, RegExp>> = {
-  [KERNEL]: /^node:(net|_?tls|internal\/(stream|timers|process\/task_queues))|^\(program\)/,
+  [KERNEL]:
+    /^node:(net|_?tls|internal\/(stream|timers|process\/task_queues))|^\(program\)|^common\/protocol\/rpc\/rpc-socket/,
   'handlers, placement, responses':
     /^namenode\/(clients|endpoints\/rpc|blocks\/(placement|queries)|namespace\/reads)\/|^common\/protocol\/tokens\//,
   store: /^namenode\/store\/|^node_modules\/lmdb\//,
