@@ -35,3 +35,17 @@ export async function requireCurrentWriter(
       throw refusalError('IOException', `No namenode has confirmed that ${user} is writing ${formatBlock(block)}`);
   }
 }
+
+/**
+ * For a new replica whose token a namenode has just issued. Throws if this datanode has got no response to its latest check,
+ * and gets no confirmation now. A client avoids a datanode for its next blocks only if that fails in a setup.
+ */
+export async function refuseIfCutOff(
+  service: DataTransferDeps,
+  client: DataConnection,
+  block: Block,
+  user: string,
+): Promise<void> {
+  if (await service.main.call('isWriterCheckFailing'))
+    await requireCurrentWriter(service, client, block, user, CUT_OFF_MS);
+}

@@ -9,7 +9,7 @@ import {
 import { blockTokenGrantOf } from '@rfs/protocol/tokens';
 import type { DataConnection } from '@rfs/protocol/transfer';
 import { type Block, formatBlock } from '../../store/index.js';
-import { CUT_OFF_MS, requireCurrentWriter } from '../current-writer.js';
+import { refuseIfCutOff, requireCurrentWriter } from '../current-writer.js';
 import { fairShareClientIdOf } from '../fair-share.js';
 import type { OpenForWriteRequest } from '../main-thread-calls.js';
 import {
@@ -60,16 +60,12 @@ export async function writeBlock(
     throw error;
   };
   const stamped = { ...block, generationStamp: stampOf(request) || block.generationStamp };
-  const check =
-    writer === undefined
-      ? undefined
-      : (limitMs?: number) => requireCurrentWriter(service, source, stamped, writer, limitMs);
-  if (check !== undefined) {
-    // PERF: a new replica does not count before it is finalized, so an ordinary pipeline is checked only then.
-    const isOrdinary = stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0;
-    if (!(isOrdinary && service.access.isFresh(token))) await check().catch(refuse);
-    // A namenode has just issued the token. A client avoids a datanode for later blocks only if it fails in a setup.
-    else if (await service.main.call('isWriterCheckFailing')) await check(CUT_OFF_MS).catch(refuse);
+  const check = writer === undefined ? undefined : () => requireCurrentWriter(service, source, stamped, writer);
+  // PERF: a new replica does not count before it is finalized, so an ordinary pipeline is checked only then.
+  const isOrdinary = stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0;
+  if (writer !== undefined) {
+    const checkSetup = isOrdinary && service.access.isFresh(token) ? refuseIfCutOff : requireCurrentWriter;
+    await checkSetup(service, source, stamped, writer).catch(refuse);
   }
 
   if (fromClient && stage === Stage.PIPELINE_CLOSE_RECOVERY) {
