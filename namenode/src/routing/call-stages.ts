@@ -8,6 +8,7 @@ import { timeCalls } from './timed-call.js';
 /** The stages of a call that has reached its nameservice. */
 export const NAMESERVICE_STAGES = [
   'memberRouting',
+  'resumption',
   'costAccounting',
   'ownershipCheck',
   'errorRewriting',

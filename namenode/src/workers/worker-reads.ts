@@ -64,7 +64,7 @@ export interface WorkerReadsDeps extends WorkerNamespaceDeps {
   readonly slowCalls?: SlowOperationSink | undefined;
 }
 
-export interface WorkerCallContext extends CallContext, Pick<ReplySink<unknown>, 'holdWhileUnread'> {
+export interface WorkerCallContext extends CallContext {
   /** Identifies the call's connection at the main thread. */
   readonly relayId: number;
 }
@@ -115,6 +115,8 @@ const STAGES: CallStages<WorkerStageDeps> = {
   nameserviceRouting: skip,
   ownershipCheck: skip,
   memberRouting: ({ requestGrant }, next) => requestGrant(next),
+  // A read that does not fit after its grant is relayed.
+  resumption: skip,
   errorRewriting: (_deps, next) => (method, request, context, sink) =>
     next(method, request, context, createPathRedactingSink(sink, request, context.user)),
   auditing: ({ audit }, next) => {
@@ -289,7 +291,7 @@ export class WorkerReads {
     // Thousands of grants can arrive at once. The main thread limits the time and the memory for those that do not fit here.
     const relay = (): void => sink.fail(RELAY_TO_MAIN_THREAD);
     if (this.queue.isOverrun || context.isGone?.() === true) relay();
-    else if ((context as WorkerCallContext).holdWhileUnread?.(relay) !== true) next(method, request, context, sink);
+    else if (context.holdWhileUnread?.(relay) !== true) next(method, request, context, sink);
   }
 
   private readonly serve: ServeCall = (method, request, context, sink) => {

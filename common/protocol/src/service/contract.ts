@@ -55,6 +55,8 @@ export interface CallContext extends Identity {
   readonly requestBytes?: number;
   /** True when the client has disconnected, if the endpoint can tell. It is not forwarded. */
   isGone?(): boolean;
+  /** See `ReplySink.holdWhileUnread`, for a stage whose sink is not the endpoint's. It is not forwarded. */
+  holdWhileUnread?(resume: () => void): boolean;
   /** The span of the call; undefined when it is not traced. */
   readonly span?: Span | undefined;
   /** Set by a namenode that times the call. Whatever makes the call wait enters its step. It is not forwarded. */

@@ -18,6 +18,7 @@ import {
   COMMON_STAGES,
   callTraitsOf,
   FEDERATION_STAGES,
+  isMutatingRoute,
   linkStages,
   NAMESERVICE_STAGES,
   RPC_STAGES,
@@ -39,6 +40,7 @@ const STAGES: CallStages<CallPathDeps> = {
   sizeCheck,
   nameserviceRouting,
   memberRouting,
+  resumption,
   ownershipCheck,
   errorRewriting,
   auditing,
@@ -67,7 +69,7 @@ export class CallPath {
 
     this.rpc = service(link(...RPC_STAGES));
     this.queued = service(decoding(link('timing', 'fairQueueing', ...FEDERATION_STAGES)));
-    this.unqueued = service(decoding(link(...FEDERATION_STAGES)));
+    this.unqueued = service(decoding(link(...FEDERATION_STAGES.filter((name) => name !== 'resumption'))));
     this.forwarded = link('timing', 'hedgeDetection', 'fairQueueing', ...NAMESERVICE_STAGES);
   }
 }
@@ -105,6 +107,13 @@ function nameserviceRouting({ machine, federation }: CallPathDeps, next: ServeCa
 /** Holds a call until this member may serve it, or sends it to the leader, where it enters at `forwarded`. */
 function memberRouting({ routing: { router } }: CallPathDeps, next: ServeCall): ServeCall {
   return (method, request, context, sink) => router.admit(method, request, context, sink, next);
+}
+
+/** Lets a read that has waited for a newer state run in its user's turn, and only while its client reads responses. */
+function resumption({ routing: { callQueue } }: CallPathDeps, next: ServeCall): ServeCall {
+  const resuming = callQueue.resuming(next);
+  return (method, request, context, sink) =>
+    (isMutatingRoute(callTraitsOf(method).route) ? next : resuming)(method, request, context, sink);
 }
 
 /** In a federation, refuses a call whose target has moved to another nameservice since it was routed. */

@@ -288,3 +288,34 @@ test('a light user who calls again limits a heavy one at once, and many heavy us
   turns(10);
   assert.equal(unanswered.length, 3 * heavy.length);
 });
+
+test('reads whose wait ends together run in slices, beside other users, and only while their client reads', () => {
+  const { queue, call, turns, work, begun, callsOf } = namenode();
+  const held: (() => void)[] = [];
+  let isUnread = false;
+  const context = {
+    ...internalCallContext('heavy'),
+    holdWhileUnread: (resume: () => void) => isUnread && held.push(resume) > 0,
+  };
+  const serve = queue.resuming(
+    queue.metered(() => {
+      begun.push('heavy');
+      work(1);
+    }),
+  );
+  call('light');
+  turns(1);
+  for (let i = 0; i < 100; i++) serve('getListing', {}, context, { reply: () => undefined, fail: assert.ifError });
+  call('light');
+  turns(2);
+  assert.ok(callsOf('light') === 2 && callsOf('heavy') <= 3, begun.join());
+
+  const before = callsOf('heavy');
+  isUnread = true;
+  turns(200);
+  assert.deepEqual([callsOf('heavy'), held.length], [before, 100 - before]);
+  isUnread = false;
+  for (const resume of held) resume();
+  turns(200);
+  assert.equal(callsOf('heavy'), 100);
+});

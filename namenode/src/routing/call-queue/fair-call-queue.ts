@@ -1,6 +1,7 @@
 import { BandwidthThrottler, type Clock } from '@rfs/base/env';
 import { type Failure, isDefect } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
+import { Step } from '@rfs/base/slow-operations';
 import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, MAX_HTTP_HEAD_BYTES, type ReplySink } from '@rfs/protocol/service';
 import type { ServeCall } from '../../clients/index.js';
@@ -9,7 +10,7 @@ import { DecayScheduler } from './decay-scheduler.js';
 import { QueuedCall } from './queued-call.js';
 import type { CallQueueSettings } from './settings.js';
 import { isThrottleAdminCall } from './throttles.js';
-import type { CallQueueUserAccount as AccountOf } from './user-account.js';
+import type { CallQueueUserAccount as AccountOf, ResumedRead } from './user-account.js';
 
 /** The selected user is served for this long, so that selections are infrequent. */
 const QUANTUM_MS = 0.1;
@@ -28,6 +29,8 @@ const MAX_DEBT_MS = 100;
  */
 const MAX_USER_BYTES = 64 << 20;
 const MAX_BYTES = 512 << 20;
+
+const STOPPING = failure('StandbyException', 'This namenode is stopping; use another one');
 
 type Account = AccountOf<QueuedCall>;
 
@@ -155,6 +158,31 @@ export class FairCallQueue {
   }
 
   /**
+   * Wraps a step of a read that may run after a wait. One read index can end the wait of thousands, whose estimates may
+   * be far too low. So they run in their users' turns again, before the calls that have not begun.
+   */
+  resuming(serve: ServeCall): ServeCall {
+    return (method, request, context, sink) => {
+      if (this.chargedAccount?.user === context.user) return serve(method, request, context, sink);
+      const run = (): void => {
+        // The hold would end the call of a client that is gone without a response, which the earlier stages wait for.
+        if (context.isGone?.() !== true && context.holdWhileUnread?.(schedule) === true) return;
+        context.timer?.enter(Step.handler);
+        serve(method, request, context, sink);
+      };
+      const schedule = (): void => {
+        const account = this.scheduler.accountOf(context.user);
+        context.timer?.enter(Step.fairQueue);
+        account.resumed.push({ method, sink, run });
+        if (account.resumed.length === 1) this.review(account);
+      };
+      const account = this.scheduler.accountOf(context.user);
+      if (account.resumed.length === 0 && this.iterationMs < this.windows.sliceMs(account)) run();
+      else schedule();
+    };
+  }
+
+  /**
    * Calls `done` when the caller is scheduled, for an HTTP request outside ClientProtocol. The request counts as one
    * call.
    */
@@ -239,9 +267,8 @@ export class FairCallQueue {
     for (const account of this.scheduler.accounts) {
       account.pause?.cancel();
       account.expiry?.cancel();
-      while (account.waiting.length > 0) {
-        this.dequeue(account).sink.fail(failure('StandbyException', 'This namenode is stopping; use another one'));
-      }
+      while (account.resumed.length > 0) account.resumed.shift()?.sink.fail(STOPPING);
+      while (account.waiting.length > 0) this.dequeue(account).sink.fail(STOPPING);
     }
   }
 
@@ -278,7 +305,7 @@ export class FairCallQueue {
 
   /** Adds a user to the `ready` set or removes the user from it, depending on whether the next call may begin. */
   private review(account: Account): void {
-    if (account.waiting.length > 0 && this.mayBegin(account)) {
+    if (account.resumed.length > 0 || (account.waiting.length > 0 && this.mayBegin(account))) {
       account.expiry?.cancel();
       account.expiry = undefined;
       account.virtualMs = Math.max(account.virtualMs, this.virtualMs);
@@ -390,6 +417,14 @@ export class FairCallQueue {
   private serveQuantum(account: Account): void {
     this.virtualMs = Math.max(this.virtualMs, account.virtualMs);
     const endMs = this.iterationMs + QUANTUM_MS;
+    while (account.resumed.length > 0 && this.iterationMs < endMs) {
+      const { method, sink, run } = account.resumed.shift() as ResumedRead;
+      try {
+        run();
+      } catch (error) {
+        sink.fail(this.refusalForDefect(method, error));
+      }
+    }
     while (account.waiting.length > 0 && this.mayBegin(account) && this.iterationMs < endMs) {
       const call = this.dequeue(account);
       if (call.sink.holdWhileUnread?.(() => this.enqueue(call)) === true) continue;
@@ -400,11 +435,17 @@ export class FairCallQueue {
       try {
         this.begin(call);
       } catch (error) {
-        if (!isDefect(error)) throw error;
-        this.deps.logger.error('a call failed because of a bug in this program', { method: call.method, error });
-        if (!call.hasResponse) call.fail(refusalForInternalError(error));
+        const refusal = this.refusalForDefect(call.method, error);
+        if (!call.hasResponse) call.fail(refusal);
       }
     }
     this.review(account);
+  }
+
+  /** Logs a bug that one call has met. Throws any other error. */
+  private refusalForDefect(method: ClientMethod, error: unknown): Failure {
+    if (!isDefect(error)) throw error;
+    this.deps.logger.error('a call failed because of a bug in this program', { method, error });
+    return refusalForInternalError(error);
   }
 }

@@ -1,5 +1,6 @@
 import { RingBuffer } from '@rfs/base/collections';
 import type { BandwidthThrottler, Timer } from '@rfs/base/env';
+import type { ClientMethod, ReplySink } from '@rfs/protocol/service';
 
 /** The minimum estimated duration of a call, which also applies to a user without a history. */
 const MIN_CALL_MS = 0.005;
@@ -12,10 +13,18 @@ const RECENT_MS = 50;
 const DIRECTORY_MS = 0.005;
 const LONG_PATH_LENGTH = 256;
 
+/** A read that has begun, has waited, and now waits for its user's turn again. */
+export interface ResumedRead {
+  readonly method: ClientMethod;
+  readonly sink: ReplySink<unknown>;
+  readonly run: () => void;
+}
+
 /** What the call queue knows about one user. */
 export class CallQueueUserAccount<Call = unknown> {
   readonly user: string;
   readonly waiting = new RingBuffer<Call>();
+  readonly resumed = new RingBuffer<ResumedRead>();
   /** The memory of the waiting calls. */
   waitingBytes = 0;
   /**
@@ -56,7 +65,7 @@ export class CallQueueUserAccount<Call = unknown> {
 
   /** True if the account has no waiting calls, throttle or expiry timer, so that discarding it loses only its cost. */
   get isIdle(): boolean {
-    return this.waiting.length === 0 && this.throttle === undefined && this.expiry === undefined;
+    return this.waiting.length + this.resumed.length === 0 && this.throttle === undefined && this.expiry === undefined;
   }
 
   /** Charges the user for `ms` of work at a cost of `costMs`. */
