@@ -28,17 +28,15 @@ import {
   resolveDirectoryForListing,
   type StateMachine,
 } from '../namespace/index.js';
-import type { ClientScanScheduler, Proposer } from '../runtime/index.js';
+import { type ClientScanScheduler, type Proposer, runInSlices, type Steps } from '../runtime/index.js';
 import type { AccessTimeUpdater } from './attributes/access-times.js';
 import { type BlockTokenIssuer, NO_BLOCK_TOKENS } from './block-tokens.js';
 import { type CallDeclarations, liveOrSnapshotTreeFor, pathReadCallTraits, replyWith } from './call-declaration.js';
 import type { ClientCallConfig } from './config.js';
 import { redactRealPaths } from './failure-messages.js';
 import { checkAllReplicasReported, type FsckRepairDeps, runRepairCheck } from './fsck-repair-checks.js';
-import type { ListingPage } from './listings/batched-listing.js';
-import { batchedListing, batchedListingAuditLines, type ListingPageReader } from './listings/batched-listing.js';
+import { batchedListing, batchedListingAuditLines, type ListedPage } from './listings/batched-listing.js';
 import type { ListingCache } from './listings/listing-cache.js';
-import { serveAcrossPauses } from './listings/paused-listing.js';
 import { checkLastBlockHasLocations, type LocatedBlockDeps, locatedBlocks } from './proto-conversion/located-blocks.js';
 import { toDirectoryListingProto, toFileStatusProto } from './proto-conversion/statuses.js';
 import { DATANODES_RESTARTING_REFUSAL, type ReplicaLocator } from './replica-locator.js';
@@ -166,35 +164,70 @@ function listingWithoutInode({ machine }: FrequentReadDeps, path: string): Direc
   return entries && toDirectoryListingProto({ entries, remaining: 0 });
 }
 
+/** What a path has to list, and the tree that contains it. */
+interface ListingTarget {
+  readonly tree: InodeTree;
+  readonly found: ReturnType<typeof resolveDirectoryForListing>;
+}
+
+function listingTarget(deps: FrequentReadDeps, caller: Caller, path: string): ListingTarget {
+  const tree = liveOrSnapshotTreeFor(deps, path);
+  return { tree, found: resolveDirectoryForListing(tree, caller, path) };
+}
+
 /**
  * A page of the directory at `path` that starts after the name `after`, or a file's own entry. A page with locations
- * ends when it has as many replicas as the allowed number of entries (FSDirStatAndListingOp).
+ * ends when it has as many replicas as the allowed number of entries (FSDirStatAndListingOp). After a pause the search
+ * goes on until it is known whether entries remain, because Hadoop's clients fail if a promised page is empty.
  */
-function page(
+function* page(
   deps: FrequentReadDeps,
   context: CallContext,
-  tree: InodeTree,
+  caller: Caller,
   path: string,
-  found: Directory | FileStatus,
   after: string,
   located: boolean,
-): ListingPage | Failure {
+  target: ListingTarget = listingTarget(deps, caller, path),
+): Steps<ListedPage> {
   const limit = deps.config.listingLimit;
-  const { entries, remaining, pausedAt }: Listing =
-    found instanceof Directory
-      ? listEntries(tree, found, after, limit, located ? limit : undefined)
-      : { entries: [found], remaining: 0 };
-  // Listings have no tokens, because listing does not imply read access.
-  const source = located ? locationSource(deps, context, false) : undefined;
   const partialListing: HdfsFileStatusProto[] = [];
-  for (const listed of entries) {
-    const status = fileStatusForPath(path, listed);
-    const entry = source === undefined ? toFileStatusProto(status) : locatedStatus(tree, source, status);
-    if (isFailure(entry)) return entry;
-    partialListing.push(entry);
+  let next = { after, blockBudget: located ? limit : Number.POSITIVE_INFINITY };
+  for (let { tree, found } = target; ; { tree, found } = listingTarget(deps, caller, path)) {
+    if (isFailure(found)) return found;
+    if (found === undefined) return listingWithoutInode(deps, path);
+    const { entries, remaining, pause }: Listing =
+      found instanceof Directory
+        ? listEntries(tree, found, next.after, limit - partialListing.length, next.blockBudget)
+        : { entries: [found], remaining: 0 };
+    // Listings have no tokens, because listing does not imply read access.
+    const source = located ? locationSource(deps, context, false) : undefined;
+    for (const listed of entries) {
+      const status = fileStatusForPath(path, listed);
+      const entry = source === undefined ? toFileStatusProto(status) : locatedStatus(tree, source, status);
+      if (isFailure(entry)) return entry;
+      partialListing.push(entry);
+    }
+    if (pause === undefined) return { partialListing, remainingEntries: remaining };
+    next = pause;
+    yield;
   }
-  const listing = { partialListing, remainingEntries: remaining };
-  return pausedAt === undefined ? listing : { ...listing, pausedAt };
+}
+
+/** Responds with the result of a listing. One that needs more than one step runs on the main thread. */
+function serveListing<T, R>(
+  deps: FrequentReadDeps,
+  caller: Caller,
+  sink: ReplySink<R>,
+  steps: Steps<T | Failure>,
+  toResponse: (result: T) => R,
+): void {
+  runInSlices(
+    { addForClient: (...work) => deps.onMainThread().scans.addForClient(...work) },
+    steps,
+    (result) => replyWith(sink, result, toResponse),
+    (refusal) => sink.fail(refusal),
+    caller.user,
+  );
 }
 
 /** Responds with a page without locations. It is encoded once, and cached until an entry changes. */
@@ -264,28 +297,15 @@ export const frequentReadCalls = {
     ...pathReadCallTraits('listStatus', 'LOCATIONS'),
     onWorkers: { needsLocations: ({ needLocation }) => needLocation },
     handler: (deps, { src, startAfter, needLocation }, context, caller, sink) => {
-      const attempt = (after: string): string | undefined => {
-        const tree = liveOrSnapshotTreeFor(deps, src);
-        const found = resolveDirectoryForListing(tree, caller, src);
-        if (isFailure(found)) sink.fail(found);
-        else if (found === undefined) sink.reply({ dirList: listingWithoutInode(deps, src) });
-        else if (found instanceof Directory && !needLocation && !tree.isSnapshot && !isReservedRawPath(src))
-          servePage(deps, found, after, sink);
-        else {
-          const dirList = page(deps, context, tree, src, found, after, needLocation);
-          if (isFailure(dirList)) sink.fail(dirList);
-          else if (dirList.pausedAt !== undefined && dirList.partialListing.length === 0) return dirList.pausedAt;
-          else sink.reply({ dirList });
-        }
-        return undefined;
-      };
-      serveAcrossPauses(
-        Buffer.from(startAfter).toString('utf8'),
-        attempt,
-        () => deps.onMainThread().scans,
-        sink,
-        caller.user,
-      );
+      const after = Buffer.from(startAfter).toString('utf8');
+      const target = listingTarget(deps, caller, src);
+      const { tree, found } = target;
+      if (found instanceof Directory && !needLocation && !tree.isSnapshot && !isReservedRawPath(src))
+        servePage(deps, found, after, sink);
+      else {
+        const steps = page(deps, context, caller, src, after, needLocation, target);
+        serveListing(deps, caller, sink, steps, (dirList: DirectoryListingProto | undefined) => ({ dirList }));
+      }
     },
   },
   getBatchedListing: {
@@ -294,18 +314,12 @@ export const frequentReadCalls = {
     audit: { command: 'listStatus', lines: batchedListingAuditLines },
     onWorkers: { needsLocations: ({ needLocation }) => needLocation },
     handler: (deps, request, context, caller, sink) => {
-      const list: ListingPageReader = (path, after) => {
-        const tree = liveOrSnapshotTreeFor(deps, path);
-        const found = resolveDirectoryForListing(tree, caller, path);
-        if (isFailure(found)) return redactRealPaths(found, path, caller.user);
-        if (found === undefined) return listingWithoutInode(deps, path);
-        return page(deps, context, tree, path, found, after, request.needLocation);
-      };
-      replyWith(
-        sink,
-        batchedListing(request, deps.config.batchedListingLimit, deps.config.listingLimit, list),
-        (found) => found,
-      );
+      function* list(path: string, after: string): Steps<ListedPage> {
+        const listed = yield* page(deps, context, caller, path, after, request.needLocation);
+        return isFailure(listed) ? redactRealPaths(listed, path, caller.user) : listed;
+      }
+      const steps = batchedListing(request, deps.config.batchedListingLimit, deps.config.listingLimit, list);
+      serveListing(deps, caller, sink, steps, (response) => response);
     },
   },
 } satisfies CallDeclarations<FrequentReadDeps>;

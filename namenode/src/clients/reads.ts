@@ -1,5 +1,6 @@
 import type { Clock } from '@rfs/base/env';
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
+import type { RfsEntryPageProto } from '@rfs/protocol/messages';
 import { OpenFilesTypeProto } from '@rfs/protocol/messages';
 import type { RequestOf } from '@rfs/protocol/service';
 import type { BlockManager } from '../blocks/index.js';
@@ -23,7 +24,7 @@ import {
   resolveDirectoryForListing,
   safeModeRefusal,
 } from '../namespace/index.js';
-import { runInSlices } from '../runtime/index.js';
+import { runInSlices, type Steps } from '../runtime/index.js';
 import { auditOnlyIfTrue } from './audit/rule.js';
 import { type CallDeclarations, liveOrSnapshotTreeFor, pathReadCallTraits, replyWith } from './call-declaration.js';
 import type { ClientCallConfig } from './config.js';
@@ -33,7 +34,6 @@ import {
   quotaUsageMessage,
   serveContentSummary,
 } from './content-summary.js';
-import { serveAcrossPauses } from './listings/paused-listing.js';
 
 export interface ReadOnlyCallDeps extends ContentSummaryDeps {
   readonly blocks: BlockManager;
@@ -55,6 +55,25 @@ function accessOf(
   return checkQuotaForPlannedWrite(tree, caller, path, rfsWrite) ?? true;
 }
 
+/** A page in the order of S3's keys. It continues after each pause, until it is known whether more entries exist. */
+function* s3Page(
+  deps: ReadOnlyCallDeps,
+  { src, range }: RequestOf<'rfsListEntries'>,
+  caller: Caller,
+): Steps<RfsEntryPageProto | undefined | Failure> {
+  const limit = Math.min(range.limit, deps.config.listingLimit);
+  let page: ReturnType<typeof listInS3KeyOrder> | undefined;
+  for (;;) {
+    const tree = liveOrSnapshotTreeFor(deps, src);
+    const found = resolveDirectoryForListing(tree, caller, src);
+    if (!(found instanceof Directory)) return isFailure(found) ? found : undefined;
+    const from = page?.pausedAt ?? range.from;
+    page = listInS3KeyOrder(tree, caller, found, { ...range, from, limit }, page?.entries);
+    if (page.pausedAt === undefined) return page;
+    yield;
+  }
+}
+
 /** Calls about files that do not change anything, apart from `frequentReadCalls`. */
 export const readOnlyCalls = {
   rfsGetEntry: {
@@ -64,19 +83,14 @@ export const readOnlyCalls = {
   },
   rfsListEntries: {
     ...pathReadCallTraits('listStatus', 'LOCATIONS'),
-    handler: (deps, { src, range }, _context, caller, sink) => {
-      const limit = Math.min(range.limit, deps.config.listingLimit);
-      const attempt = (from: string): string | undefined => {
-        const tree = liveOrSnapshotTreeFor(deps, src);
-        const found = resolveDirectoryForListing(tree, caller, src);
-        const page =
-          found instanceof Directory ? listInS3KeyOrder(tree, caller, found, { ...range, from, limit }) : undefined;
-        if (page?.pausedAt !== undefined && page.entries.length === 0) return page.pausedAt;
-        replyWith(sink, found, () => ({ page }));
-        return undefined;
-      };
-      serveAcrossPauses(range.from, attempt, () => deps.scans, sink, caller.user);
-    },
+    handler: (deps, request, _context, caller, sink) =>
+      runInSlices(
+        deps.scans,
+        s3Page(deps, request, caller),
+        (found) => replyWith(sink, found, (page) => ({ page })),
+        (refusal) => sink.fail(refusal),
+        caller.user,
+      ),
   },
   rfsIsInMirrorTarget: {
     ...pathReadCallTraits('getfileinfo'),

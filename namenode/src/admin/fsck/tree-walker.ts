@@ -85,9 +85,9 @@ export class FsckTreeWalker {
     level.page = [];
     level.more = false;
     if (!(found instanceof Directory)) return undefined;
-    const { entries, remaining, pausedAt } = listEntries(tree, found, level.after, PAGE_ENTRIES);
+    const { entries, remaining, pause } = listEntries(tree, found, level.after, PAGE_ENTRIES);
     level.page = entries;
-    level.after = pausedAt ?? entries.at(-1)?.name ?? '';
+    level.after = pause?.after ?? entries.at(-1)?.name ?? '';
     level.more = remaining > 0;
     return undefined;
   }

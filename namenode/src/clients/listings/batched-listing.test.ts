@@ -1,15 +1,33 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isFailure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
-import type { DirectoryListingProto } from '@rfs/protocol/messages';
-import { batchedListing, type ListingPageReader } from './batched-listing.js';
+import type {
+  DirectoryListingProto,
+  GetBatchedListingRequestProto,
+  GetBatchedListingResponseProto,
+} from '@rfs/protocol/messages';
+import { batchedListingSteps, type ListedPage } from './batched-listing.js';
 
 const NO_BYTES = new Uint8Array(0);
 const LIMIT = 2;
 const MAX_PATHS = 100;
 
 const directories: Record<string, readonly string[]> = { '/a': ['1', '2', '3'], '/b': [], '/c': ['4'], '/file': [''] };
+
+type ListingPageReader = (path: string, after: string) => ListedPage;
+
+function batchedListing(
+  request: GetBatchedListingRequestProto,
+  maxPaths: number,
+  limit: number,
+  read: ListingPageReader,
+): GetBatchedListingResponseProto | Failure {
+  const steps = batchedListingSteps(request, maxPaths, limit);
+  let step = steps.next();
+  while (!step.done) step = steps.next(read(...step.value));
+  return step.value;
+}
 
 /** Lists pages of `limit` names from the table above. */
 const listing =

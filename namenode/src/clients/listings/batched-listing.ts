@@ -8,15 +8,16 @@ import type {
   GetBatchedListingRequestProto,
   GetBatchedListingResponseProto,
 } from '@rfs/protocol/messages';
+import type { Steps } from '../../runtime/index.js';
 import type { AuditLineFields } from '../audit/rule.js';
 
 const NO_BYTES = new Uint8Array(0);
 
-/** A page of one path. See `Listing.pausedAt`. */
-export type ListingPage = DirectoryListingProto & { readonly pausedAt?: string | undefined };
+/** A page of one path; undefined when the path does not exist. */
+export type ListedPage = DirectoryListingProto | undefined | Failure;
 
-/** Returns a page of one path, starting after the entry `after`; undefined when the path does not exist. */
-export type ListingPageReader = (path: string, after: string) => ListingPage | undefined | Failure;
+/** What to list: a path, and the name after which its page starts. */
+type PageRequest = [path: string, after: string];
 
 interface Position {
   readonly path: number;
@@ -28,15 +29,15 @@ interface Position {
  * path can have its own refusal. The position for the next page is opaque to clients, and a checksum binds it to the
  * same paths (FSNamesystem.getBatchedListing).
  */
-export function batchedListing(
+export function* batchedListing(
   request: GetBatchedListingRequestProto,
   maxPaths: number,
   limit: number,
-  list: ListingPageReader,
-): GetBatchedListingResponseProto | Failure {
+  list: (...wanted: PageRequest) => Steps<ListedPage>,
+): Steps<GetBatchedListingResponseProto | Failure> {
   const pages = batchedListingSteps(request, maxPaths, limit);
   let step = pages.next();
-  while (!step.done) step = pages.next(list(...step.value));
+  while (!step.done) step = pages.next(yield* list(...step.value));
   return step.value;
 }
 
@@ -45,7 +46,7 @@ export function* batchedListingSteps(
   request: GetBatchedListingRequestProto,
   maxPaths: number,
   limit: number,
-): Generator<Parameters<ListingPageReader>, GetBatchedListingResponseProto | Failure, ReturnType<ListingPageReader>> {
+): Generator<PageRequest, GetBatchedListingResponseProto | Failure, ListedPage> {
   const { paths } = request;
   if (paths.length > maxPaths) {
     return failure('IllegalArgumentException', `Too many source paths (${paths.length} > ${maxPaths})`);
@@ -62,11 +63,11 @@ export function* batchedListingSteps(
       listings.push({ partialListing: [], parentIdx: at, exception });
       continue;
     }
-    const { partialListing, remainingEntries, pausedAt } = page;
+    const { partialListing, remainingEntries } = page;
     listings.push({ partialListing, parentIdx: at, exception: undefined });
     for (const { locations } of partialListing) entries += Math.max(1, locations?.blocks.length ?? 0);
     if (remainingEntries > 0) {
-      const last = pausedAt === undefined ? (partialListing.at(-1)?.path ?? NO_BYTES) : Buffer.from(pausedAt);
+      const last = partialListing.at(-1)?.path ?? NO_BYTES;
       return { listings, hasMore: true, startAfter: writePosition(paths, at, last) };
     }
     if (entries >= limit && at + 1 < paths.length) {

@@ -7,7 +7,7 @@ const PATH = '/d/.snapshot/s';
 /** In the order of S3's keys, `m.x/` comes before `m/`. */
 const NAMES = ['c', 'm', 'm.x', 'x'];
 
-test('every listing of a snapshot passes long runs of later entries, without an empty page before the end', () => {
+test('every listing of a snapshot passes long runs of later entries, and promises more only if an entry follows', () => {
   const node = new TestNamenodeGroup().node(1);
   const must = <M extends ClientMethod>(method: M, request: RequestOf<M>, user = 'root'): ResponseOf<M> => {
     const { response, refusal } = node.call(method, request, { user });
@@ -22,43 +22,27 @@ test('every listing of a snapshot passes long runs of later entries, without an 
   for (const prefix of ['a', 'm-', 'n', 'z']) for (let i = 0; i < 1100; i++) mkdirs(`${prefix}${i}`);
   const text = ({ path }: { readonly path: Uint8Array }): string => Buffer.from(path).toString();
 
-  const listed: string[] = [];
-  for (let hasMore = true; hasMore; ) {
-    const { dirList } = must('getListing', {
-      src: PATH,
-      startAfter: Buffer.from(listed.at(-1) ?? ''),
-      needLocation: false,
-    });
-    hasMore = dirList!.remainingEntries > 0;
-    assert.ok(!hasMore || dirList!.partialListing.length > 0);
-    listed.push(...dirList!.partialListing.map(text));
-  }
-  assert.deepEqual(listed, NAMES);
+  const { dirList } = must('getListing', { src: PATH, startAfter: new Uint8Array(0), needLocation: false });
+  assert.deepEqual([dirList!.partialListing.map(text), dirList!.remainingEntries], [NAMES, 0]);
 
-  const batched: string[] = [];
-  for (let startAfter: Uint8Array | undefined = new Uint8Array(0); startAfter !== undefined; ) {
-    const page: ResponseOf<'getBatchedListing'> = must('getBatchedListing', {
-      paths: [PATH],
-      startAfter,
-      needLocation: false,
-    });
-    batched.push(...page.listings.flatMap(({ partialListing }) => partialListing.map(text)));
-    startAfter = page.hasMore ? page.startAfter : undefined;
-  }
-  assert.deepEqual(batched, NAMES);
+  const batch = must('getBatchedListing', { paths: [PATH, PATH], startAfter: new Uint8Array(0), needLocation: false });
+  assert.deepEqual(batch.listings[0]!.partialListing.map(text), NAMES);
+  const last = must('getBatchedListing', { paths: [PATH], startAfter: new Uint8Array(0), needLocation: true });
+  assert.deepEqual([last.listings[0]!.partialListing.map(text), last.hasMore], [NAMES, false]);
 
-  const keys: string[] = [];
-  for (let hasMore = true; hasMore; ) {
-    const from = keys.length === 0 ? '' : `${keys.at(-1)}0`;
-    const { page } = must('rfsListEntries', {
-      src: PATH,
-      range: { query: { xattrNames: [] }, prefix: '', from, limit: 10 },
-    });
-    hasMore = page!.hasMore;
-    assert.ok(!hasMore || page!.entries.length > 0);
-    keys.push(...page!.entries.map(({ name }) => name));
+  const keys = ['c', 'm.x', 'm', 'x'];
+  for (let limit = 1; limit <= keys.length + 1; limit++) {
+    const range = { query: { xattrNames: [] }, prefix: '', from: '', limit };
+    const { entries, hasMore } = must('rfsListEntries', { src: PATH, range }).page!;
+    assert.deepEqual([entries.map(({ name }) => name), hasMore], [keys.slice(0, limit), limit < keys.length]);
   }
-  assert.deepEqual(keys, ['c', 'm.x', 'm', 'x']);
+
+  // The page is full before the pauses, and only later entries follow it.
+  for (let i = 0; i < 100; i++) mkdirs(`c/${i}`);
+  must('createSnapshot', { snapshotRoot: '/d', snapshotName: 't' });
+  for (let i = 0; i < 1100; i++) mkdirs(`c/later${i}`);
+  const full = must('getListing', { src: '/d/.snapshot/t/c', startAfter: new Uint8Array(0), needLocation: false });
+  assert.deepEqual([full.dirList!.partialListing.length, full.dirList!.remainingEntries], [100, 0]);
 
   assert.match(node.call('getContentSummary', { path: PATH }).refusal?.message ?? '', /Permission denied.*\/x"/);
 });

@@ -21,15 +21,15 @@ const LISTING_LIMIT = 1000;
 export interface Listing {
   readonly entries: FileStatus[];
   /**
-   * The number of remaining entries. It is exact on a full first page. On other pages 1 means "more": counting them would
-   * require reading them, and clients only check whether the number is above 0.
+   * The number of remaining entries. It is exact on a full first page without a pause. Otherwise 1 means "more": counting
+   * them would require reading them, and clients only check whether the number is above 0.
    */
   readonly remaining: number;
   /**
-   * Set if the search in a snapshot has paused (`visitEntriesOrPause`): the name after which it continues. The page may
-   * then be short or empty, and so may the next one.
+   * Set if the search in a snapshot has paused (`visitEntriesOrPause`): the name after which it continues, and what is
+   * left of the budget. It is then unknown whether entries remain, so no client may get the page yet.
    */
-  readonly pausedAt?: string | undefined;
+  readonly pause?: { readonly after: string; readonly blockBudget: number };
 }
 
 /**
@@ -83,7 +83,7 @@ export function listEntries(
       return true;
     },
   );
-  if (pausedAt !== undefined) return { entries, remaining: 1, pausedAt };
+  if (pausedAt !== undefined) return { entries, remaining: 1, pause: { after: pausedAt, blockBudget: budget } };
   if (!hasMore) return { entries, remaining: 0 };
   return { entries, remaining: after === '' ? directory.childCount - entries.length : 1 };
 }

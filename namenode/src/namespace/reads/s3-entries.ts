@@ -48,24 +48,28 @@ export function getS3GatewayEntry(
 /**
  * A page of a directory in S3 key order, where a directory sorts as its name and a slash. The store sorts by name: `a`,
  * `a.b`, `a0`. So the directory `a` is held back until the names have passed `a/`. If the search has
- * paused (`visitEntriesOrPause`), the page may be empty, and a range from `pausedAt` on continues it.
+ * paused (`visitEntriesOrPause`), the page is unfinished: a range from `pausedAt` on continues it, with its entries as
+ * `earlier`.
  */
 export function listInS3KeyOrder(
   tree: InodeTree,
   caller: Caller,
   directory: Directory,
   range: RfsKeyRangeProto,
+  earlier: readonly RfsEntryProto[] = [],
 ): RfsEntryPageProto & { readonly pausedAt?: string } {
   const { prefix, query, limit } = range;
   const from = compareUtf8(range.from, prefix) > 0 ? range.from : prefix;
   const page = { entries: [] as RfsEntryProto[], hasMore: false };
   let xattrBytes = 0;
-  const add = (inode: Inode): void => {
-    page.hasMore ||= page.entries.length >= Math.max(limit, 1) || xattrBytes >= PAGE_XATTR_BYTES;
-    if (page.hasMore) return;
-    const entry = entryOf(tree, caller, inode, inode.name, query);
+  const append = (entry: RfsEntryProto): void => {
     for (const { value } of entry.xattrs) xattrBytes += value?.length ?? 0;
     page.entries.push(entry);
+  };
+  for (const entry of earlier) append(entry);
+  const add = (inode: Inode): void => {
+    page.hasMore ||= page.entries.length >= Math.max(limit, 1) || xattrBytes >= PAGE_XATTR_BYTES;
+    if (!page.hasMore) append(entryOf(tree, caller, inode, inode.name, query));
   };
   // Each name here starts with the one before it, so the last one has the least key.
   const held = directoriesBefore(tree, directory, from).filter(({ name }) => name.startsWith(prefix));
@@ -85,7 +89,7 @@ export function listInS3KeyOrder(
   });
   if (pausedAt?.startsWith(prefix)) {
     addHeldBefore(pausedAt);
-    return { ...page, hasMore: true, pausedAt };
+    return page.hasMore ? page : { ...page, pausedAt };
   }
   for (const inode of held.reverse()) add(inode);
   return page;

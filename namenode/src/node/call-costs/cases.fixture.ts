@@ -119,7 +119,7 @@ export const COST_CASES: { readonly [M in ClientMethod]: readonly CostCase<M>[] 
     { request: { src: '/open', startAfter: Buffer.from('3'), needLocation: true } },
     { request: { src: '/history', startAfter: NO_BYTES, needLocation: true }, unsliced: FILE_BLOCKS },
   ],
-  getBatchedListing: each([...FULL_DIRECTORIES, ...SPARSE_DIRECTORIES], (path) => ({
+  getBatchedListing: listings((path) => ({
     paths: [path, '/open'],
     startAfter: NO_BYTES,
     needLocation: false,
