@@ -22,15 +22,18 @@ type Account = CallQueueUserAccount;
 export class CallWindows {
   /** The estimated work of all users' calls in flight. */
   reservedMs = 0;
-  private readonly journalWriteMs: () => number;
+  private readonly journalWriteMs: (() => number) | undefined;
   /** The two users who tolerate the least delay. */
   private lightest: Account | undefined;
   private second: Account | undefined;
   /** The time of the newest call. */
   private nowMs = 0;
 
-  /** @param journalWriteMs the usual duration of a write to the journal */
-  constructor(journalWriteMs: () => number) {
+  /**
+   * @param journalWriteMs the duration of a write to the journal. Undefined on a worker thread, whose reads gain nothing
+   * from a large window
+   */
+  constructor(journalWriteMs: (() => number) | undefined) {
     this.journalWriteMs = journalWriteMs;
   }
 
@@ -52,6 +55,7 @@ export class CallWindows {
   hasRoom(account: Account): boolean {
     const { reservedMs } = account;
     if (reservedMs < MIN_WINDOW_MS) return true;
+    if (this.journalWriteMs === undefined) return false;
     const writesMs = Math.min(MAX_COVERED_WRITES_MS, 2 * this.journalWriteMs());
     return this.reservedMs < MAX_WINDOW_MS && reservedMs < Math.max(writesMs, this.toleratedByOthersMs(account));
   }

@@ -40,7 +40,7 @@ export interface CallQueueDeps {
   readonly logger: Pick<Logger, 'error'>;
   /** May be false while the user's groups are unknown. */
   readonly isSuperuser: (user: string) => boolean;
-  /** The usual duration of a write to the journal. Undefined for a queue whose calls change nothing. */
+  /** See `CallWindows`. */
   readonly journalWriteMs?: () => number;
 }
 
@@ -101,7 +101,7 @@ export class FairCallQueue {
   constructor(deps: CallQueueDeps, settings: CallQueueSettings) {
     this.deps = deps;
     this.scheduler = new DecayScheduler(settings, deps.isSuperuser);
-    this.windows = new CallWindows(deps.journalWriteMs ?? (() => 0));
+    this.windows = new CallWindows(deps.journalWriteMs);
   }
 
   get settings(): CallQueueSettings {
