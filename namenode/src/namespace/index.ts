@@ -186,7 +186,7 @@ export { FollowerNamespace, isRowForFollowers } from './reads/follower-namespace
 export { getListing, type Listing, listEntries, resolveDirectoryForListing } from './reads/listing.js';
 export { isInMirrorTarget } from './reads/mirror-target.js';
 export type { OpenFile } from './reads/open-files.js';
-export { openFileIdsAfter, openFilesAfter } from './reads/open-files.js';
+export { openFileIdsBelow, openFilesAfter } from './reads/open-files.js';
 export { QuotaScan } from './reads/quotas.js';
 export { openReadOnlyNamespace, type ReadOnlyNamespace } from './reads/read-only-namespace.js';
 export { CallerReadableUsage } from './reads/readable-usage.js';

@@ -7,7 +7,7 @@ import {
   type CommandKind,
   type CommandMessage,
   getFileForRecovery,
-  openFileIdsAfter,
+  openFileIdsBelow,
   SAFE_DEFAULTS_LOG_VERSION,
   type StateMachine,
   StoredBlockState,
@@ -60,9 +60,9 @@ export class FlushedLengthCollector {
   *openBlocksBelow(directoryId: number): Steps<OpenBlock[]> {
     const { tree } = this.deps.machine;
     const found: OpenBlock[] = [];
-    for (const inodeIds of openFileIdsAfter(tree, 0)) {
+    for (const inodeIds of openFileIdsBelow(tree, directoryId)) {
       for (const inodeId of inodeIds) {
-        const file = tree.isBelow(inodeId, directoryId) ? getFileForRecovery(tree, inodeId) : undefined;
+        const file = getFileForRecovery(tree, inodeId);
         if (file?.last === undefined || isStriped(file.redundancy)) continue;
         const { state } = file.last;
         if (state === StoredBlockState.UNDER_CONSTRUCTION || state === StoredBlockState.UNDER_RECOVERY)

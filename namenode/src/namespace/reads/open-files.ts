@@ -1,10 +1,15 @@
-import { pathOf } from '../inodes/inode.js';
+import { ByteReader } from '@rfs/base/bytes';
+import { InodeKind, pathOf } from '../inodes/inode.js';
 import { openFileRow } from '../leases/open-file-row.js';
+import { countDescendants } from '../permissions/subtree-check.js';
 import { idInRowKey, TablePrefix, tableKeyBounds } from '../rows/keys.js';
+import { decodeInode } from '../rows/records.js';
 import { visitRowsInSteps } from '../rows/table-walk.js';
 import type { InodeTree } from '../tree/tree.js';
 
 const FILES_PER_STEP = 200;
+/** A subtree with at most this many inodes can be walked in one step. */
+const INODES_PER_STEP = 500;
 
 /** A file that is open for writing. */
 export interface OpenFile {
@@ -27,13 +32,38 @@ export function findOpenFile(tree: InodeTree, id: number): OpenFile | undefined 
  * The inode ids of the open files after `afterId`, in ascending order and in lists that are short enough for one step.
  * They include deleted files. The namespace may change between two lists, and `afterId` need not be validated.
  */
-export function* openFileIdsAfter(tree: InodeTree, afterId: number): Generator<number[], void> {
+function* openFileIdsAfter(tree: InodeTree, afterId: number): Generator<number[], void> {
   if (!(afterId < Number.MAX_SAFE_INTEGER)) return;
   const from = tree.keys.to(TablePrefix.OPEN_FILES, Math.max(0, afterId));
   const [, to] = tableKeyBounds(TablePrefix.OPEN_FILES);
   const ids: number[] = [];
   for (const _ of visitRowsInSteps(tree.store, from, to, (key) => ids.push(idInRowKey(key)), FILES_PER_STEP))
     yield ids.splice(0);
+}
+
+/**
+ * The inode ids of the open files below a directory, in lists that are short enough for one step. A small subtree is
+ * walked. For a larger one all open files are checked, because a walk in several steps would miss files that move.
+ */
+export function* openFileIdsBelow(tree: InodeTree, directoryId: number): Generator<number[], void> {
+  const top = tree.byId(directoryId);
+  if (top?.kind !== InodeKind.DIRECTORY) return;
+  if (countDescendants(top) > INODES_PER_STEP) {
+    for (const ids of openFileIdsAfter(tree, 0)) yield ids.filter((id) => tree.isBelow(id, directoryId));
+    return;
+  }
+  const { store, keys } = tree;
+  const directoryIds = [directoryId];
+  const openIds: number[] = [];
+  for (const id of directoryIds) {
+    store.range(keys.from(TablePrefix.ENTRIES, id), keys.to(TablePrefix.ENTRIES, id), (_key, row) => {
+      const inode = decodeInode(new ByteReader(row), null, '');
+      if (inode.kind === InodeKind.DIRECTORY) directoryIds.push(inode.id);
+      else if (inode.kind === InodeKind.FILE && inode.underConstruction) openIds.push(inode.id);
+      return true;
+    });
+  }
+  yield openIds;
 }
 
 /** The first `most` open files after the inode id `afterId` that are `wanted` and not deleted. Each `yield` ends a step. */

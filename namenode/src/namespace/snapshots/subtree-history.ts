@@ -7,6 +7,9 @@ import { decodeInode } from '../rows/records.js';
 import { visitRowsInSteps } from '../rows/table-walk.js';
 import { decodeRowVersion, rowVersionKey } from './row-versions.js';
 
+/** PERF: the ranges that a walk opens in a directory take about as long as the work on this many row versions. */
+const DIRECTORY_COST_ROWS = 3;
+
 /** What a walk through the history of a subtree does with its findings. Each `yield` ends a step. */
 export interface SubtreeHistoryVisitor {
   /** Called once for each directory, with the bounds of the keys of its entries. */
@@ -51,4 +54,42 @@ export function* walkSubtreeHistory(
     yield* visitEntries(from, to, true);
     yield* visitEntries(rowVersionKey(from), rowVersionKey(to), false);
   }
+}
+
+/**
+ * True if `walkSubtreeHistory` costs less than a scan of row versions of the whole namespace. A history can be much
+ * larger than any state of its tree, so this tries the walk and counts the rows of the scan in turns. The cost is a
+ * small multiple of that of the cheaper method.
+ * @param inodeCount the inodes of the subtree in one state. The walk costs at least that
+ * @param isScanLongerThan whether the scan has more than this number of rows
+ */
+export function* isHistoryWalkCheaper(
+  store: StoreReader,
+  top: number,
+  inodeCount: number,
+  isScanLongerThan: (rows: number) => Generator<void, boolean>,
+): Generator<void, boolean> {
+  let costRows = 0;
+  const counting: StoreReader = {
+    get: (key) => store.get(key),
+    range: (from, to, visit) =>
+      store.range(from, to, (key, value) => {
+        costRows++;
+        return visit(key, value);
+      }),
+  };
+  const walk = walkSubtreeHistory(counting, top, {
+    directory: () => [],
+    entry: ({ kind }) => {
+      if (kind === InodeKind.DIRECTORY) costRows += DIRECTORY_COST_ROWS;
+      return [];
+    },
+  });
+  for (let budgetRows = inodeCount; yield* isScanLongerThan(budgetRows); budgetRows = 2 * costRows) {
+    while (costRows <= budgetRows) {
+      if (walk.next().done) return true;
+      yield;
+    }
+  }
+  return false;
 }

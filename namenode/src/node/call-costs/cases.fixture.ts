@@ -69,6 +69,7 @@ const summaries = [
 
 const diffs = [
   { request: { snapshotRoot: '/history/quiet', fromSnapshot: 's0', toSnapshot: '' } },
+  { request: { snapshotRoot: '/history/shrunk', fromSnapshot: 's8', toSnapshot: 's12' } },
   {
     request: { snapshotRoot: '/history', fromSnapshot: 's0', toSnapshot: 's1' },
     user,
@@ -145,6 +146,7 @@ export const COST_CASES: { readonly [M in ClientMethod]: readonly CostCase<M>[] 
   disallowSnapshot: [{ request: (namespace) => ({ snapshotRoot: snapshottable(namespace) }) }],
   createSnapshot: [
     { request: { snapshotRoot: '/history', snapshotName: 'new' }, scans: 'the open files' },
+    { request: (namespace) => ({ snapshotRoot: snapshottable(namespace, namespace.fill(namespace.newPath(), 3)) }) },
     {
       request: (namespace) => ({ snapshotRoot: snapshottable(namespace, '/open'), snapshotName: 's' }),
       unsliced: 'records the flushed lengths of its open files: 10,000',

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
+import type { StoreReader } from '@rfs/base/store';
 import fc from 'fast-check';
 import { randomOldCounters } from '../../counters.fixture.js';
-import { type NamespaceHarness, testCallerOf } from '../../harness.fixture.js';
+import { testCallerOf } from '../../harness.fixture.js';
 import {
   type FileBlocks,
   type FileStatus,
@@ -21,6 +22,7 @@ import {
   randomSnapshotTestStep,
   runSnapshotTestStep,
 } from '../../snapshots/copies.fixture.js';
+import { withEndlessVersionScans } from '../../snapshots/long-scans.fixture.js';
 import { compareSnapshots } from './compare.js';
 import { type DiffModifiedEntry, SnapshotDiffComputation } from './snapshot-diff.js';
 import { TreeAtSnapshot } from './tree-version.js';
@@ -117,9 +119,8 @@ function linesOf(changes: readonly DiffModifiedEntry[]): Set<string> {
   return lines;
 }
 
-function differenceOf(harness: NamespaceHarness, path: string, from: string, to: string): Set<string> {
-  const { tree } = harness.machine;
-  const comparison = compareSnapshots(tree, tree.store, root, path, from, to);
+function differenceOf(tree: InodeTree, store: StoreReader, path: string, from: string, to: string): Set<string> {
+  const comparison = compareSnapshots(tree, store, root, path, from, to);
   assert.ok(!isFailure(comparison), String((comparison as { message?: string }).message));
   const { difference } = comparison;
   if (difference === undefined) return new Set();
@@ -149,8 +150,10 @@ test('the difference of two snapshots equals the result of a walk through both t
         for (let from = 0; from < names.length; from++) {
           for (let to = from + 1; to < names.length; to++) {
             const wanted = walk(copies[from] as Copy, copies[to] as Copy);
-            const found = differenceOf(harness, path, names[from] as string, names[to] as string);
-            assert.deepEqual([...found].sort(), [...wanted].sort(), `${path} from ${names[from]} to ${names[to]}`);
+            for (const store of [tree.store, withEndlessVersionScans(tree.store)]) {
+              const found = differenceOf(tree, store, path, names[from] as string, names[to] as string);
+              assert.deepEqual([...found].sort(), [...wanted].sort(), `${path} from ${names[from]} to ${names[to]}`);
+            }
           }
         }
       }

@@ -16,7 +16,7 @@ import {
   snapshotNumberOfRowVersion,
 } from '../../snapshots/row-versions.js';
 import { rowKeyToString } from '../../snapshots/snapshot-rows.js';
-import { walkSubtreeHistory } from '../../snapshots/subtree-history.js';
+import { isHistoryWalkCheaper, walkSubtreeHistory } from '../../snapshots/subtree-history.js';
 import { sortInSteps } from './sort-in-steps.js';
 import { isDirectory, type NamedInode, type RelativePathComponents, type TreeAtSnapshot } from './tree-version.js';
 
@@ -60,8 +60,8 @@ export interface DiffDeletedEntry extends NamedInode {
 /**
  * Compares two states of a tree (DirectorySnapshottableFeature.computeDiff). The cost depends on the number of changes
  * in between, and on the directories that contain them, but not on the size of the tree: every row that differs was
- * kept for a snapshot since the earlier state. If the whole namespace has more such rows than the tree has inodes, the
- * tree is walked instead, so changes elsewhere never cost more than the tree itself.
+ * kept for a snapshot since the earlier state. If the whole namespace has more such rows than the history of the tree,
+ * that is walked instead, so changes elsewhere never cost more than the tree itself.
  */
 export class SnapshotDiffComputation {
   /** The result after all steps, starting with the topmost path. */
@@ -119,9 +119,11 @@ export class SnapshotDiffComputation {
     const inodeCount = maxOf(tops.map((top) => (isDirectory(top) ? countDescendants(top) : 0)));
     const begin = Uint8Array.from(rowVersionBySnapshotKey(from));
     const end = Uint8Array.from(rowVersionBySnapshotKey(to));
-    if (yield* hasMoreRowsThan(store, begin, end, inodeCount)) yield* this.findTouchedInTree(store, from, to);
+    const isScanLongerThan = (rows: number): Generator<void, boolean> => hasMoreRowsThan(store, begin, end, rows);
+    if (yield* isHistoryWalkCheaper(store, this.top, inodeCount, isScanLongerThan))
+      yield* this.findTouchedInTree(store, from, to);
     else {
-      yield* this.loadVersions(store, begin, to, Math.min(inodeCount, MAX_KNOWN_KEYS));
+      yield* this.loadVersions(store, begin, to, inodeCount);
       yield* this.touchRows(store, begin, end, (key) => key.subarray(ROW_KEY_AT));
     }
     let entryCount = 0;
@@ -146,20 +148,24 @@ export class SnapshotDiffComputation {
     pushAll(this.changes, yield* sortInSteps(found, (a, b) => compareDiffPaths(a.path, b.path)));
   }
 
-  /** Loads the keys of the rows that are preserved for each state, unless there are more than `most`. */
-  private *loadVersions(store: StoreReader, begin: Uint8Array, to: number, most: number): Generator<void, void> {
+  /**
+   * Loads the keys of the rows that are preserved for each state, unless they need too much memory, or those after the
+   * later state outnumber both the tree's inodes and the rows in between.
+   */
+  private *loadVersions(store: StoreReader, begin: Uint8Array, to: number, inodeCount: number): Generator<void, void> {
     const forEarlier = new Map<string, number>();
     const forLater = new Map<string, number>();
-    let rows = 0;
+    let [rowsBetween, rowsAfter] = [0, 0];
     const learn = (key: Uint8Array): void => {
-      rows++;
       const text = rowKeyToString(key.subarray(ROW_KEY_AT));
       const number = snapshotNumberInKey(key);
+      if (number < to) rowsBetween++;
+      else rowsAfter++;
       if (!forEarlier.has(text)) forEarlier.set(text, number);
       if (number >= to && !forLater.has(text)) forLater.set(text, number);
     };
     for (const _ of visitRowsInSteps(store, begin, Uint8Array.of(TablePrefix.VERSIONS_BY_SNAPSHOT + 1), learn)) {
-      if (rows > most) return;
+      if (forEarlier.size > MAX_KNOWN_KEYS || rowsAfter > Math.max(inodeCount, rowsBetween)) return;
       yield;
     }
     this.earlier.loadVersions(forEarlier);

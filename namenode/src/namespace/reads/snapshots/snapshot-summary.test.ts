@@ -25,6 +25,7 @@ import {
   randomSnapshotTestStep,
   runSnapshotTestStep,
 } from '../../snapshots/copies.fixture.js';
+import { withEndlessVersionScans } from '../../snapshots/long-scans.fixture.js';
 import { SnapshotOnlyBlockScan } from '../../snapshots/snapshot-blocks.js';
 
 const root = testCallerOf('root');
@@ -111,13 +112,13 @@ function truncatedSpace(present: Copy, snapshots: readonly Copy[], spaces: Reado
   return bytes;
 }
 
-/** @param inodeCount the size that the subtree is taken to have, which decides whether it is walked */
-function keptBelow(tree: InodeTree, path: string, inodeCount?: number): Sums {
+/** @param method by default, the cheaper one */
+function keptBelow(tree: InodeTree, path: string, method?: 'WALK' | 'SCAN'): Sums {
   const summary = getContentSummary(tree, tree.store, root, path) as ContentSummary;
   if (summary.snapshots === undefined) return nothing();
-  const kept = new SnapshotOnlyContentSummary(tree.store, {
+  const kept = new SnapshotOnlyContentSummary(method === 'WALK' ? withEndlessVersionScans(tree.store) : tree.store, {
     ...summary.snapshots,
-    inodeCount: inodeCount ?? summary.snapshots.inodeCount,
+    inodeCount: method === 'SCAN' ? Number.POSITIVE_INFINITY : summary.snapshots.inodeCount,
   });
   while (!kept.step());
   const { lengthBytes, fileCount, directoryCount, spaceBytes, truncatedSpaceBytes } = kept;
@@ -169,7 +170,7 @@ test('the summary of every directory is the same from a walk of its subtree as f
       const { tree } = harness.machine;
       for (const id of new Copy(tree, '/', '/').directories.keys()) {
         const path = pathOf(tree.byId(id) as Directory);
-        assert.deepEqual(keptBelow(tree, path, -1), keptBelow(tree, path, Number.POSITIVE_INFINITY), path);
+        assert.deepEqual(keptBelow(tree, path, 'WALK'), keptBelow(tree, path, 'SCAN'), path);
       }
     }),
     { numRuns: 150, includeErrorInReport: true },

@@ -18,15 +18,15 @@ import {
 } from '../../snapshots/row-versions.js';
 import { findSnapshotOnlyBlock } from '../../snapshots/snapshot-blocks.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
-import { walkSubtreeHistory } from '../../snapshots/subtree-history.js';
+import { isHistoryWalkCheaper, walkSubtreeHistory } from '../../snapshots/subtree-history.js';
 import { snapshottableDirectoriesBelow } from '../../tree/snapshottable.js';
 import type { InodeTree } from '../../tree/tree.js';
 import { TreeAtSnapshot } from './tree-version.js';
 
 /** No inode and no block has this id. */
 const NOTHING = 0;
-/** PERF: a walk through this many inodes costs less than a range over a whole table, which searches the write buffer. */
-const FEW_INODES = 32;
+/** PERF: a walk through this many rows costs less than a range over a whole table, which searches the write buffer. */
+const FEW_ROWS = 128;
 
 /**
  * The value that some snapshots saw under one key: a directory entry, or a block of a file. The versions of one key are
@@ -63,8 +63,8 @@ export interface SnapshotContentScopes {
 /**
  * Totals of everything that was deleted from a directory, or moved out of it, and is still in snapshots
  * (DirectoryWithSnapshotFeature.computeContentSummary4Snapshot). Each file is counted once, however many snapshots
- * contain it. It reads the row versions of the whole namespace if they are fewer than the inodes of the subtree, and
- * otherwise walks the subtree. So changes elsewhere never cost more than the subtree itself.
+ * contain it. It reads the row versions of the whole namespace or walks the history of the subtree,
+ * whichever is cheaper. So changes elsewhere never cost more than the subtree itself.
  */
 export class SnapshotOnlyContentSummary {
   lengthBytes = 0;
@@ -103,7 +103,7 @@ export class SnapshotOnlyContentSummary {
   private *run(): Generator<void, void> {
     const { top, isFile, inodeCount } = this.scopes;
     if (isFile) return yield* this.addBlocksOf(top);
-    if (yield* this.hasFewerVersionsThan(inodeCount)) {
+    if (!(yield* isHistoryWalkCheaper(this.store, top, inodeCount, (rows) => this.isScanLongerThan(rows)))) {
       yield* this.addEntries(...tableKeyBounds(TablePrefix.ENTRIES));
       return yield* this.findGone(...tableKeyBounds(TablePrefix.BLOCKS), (block) => this.addBlock(block));
     }
@@ -113,14 +113,14 @@ export class SnapshotOnlyContentSummary {
     });
   }
 
-  /** True if reading the row versions of all entries and blocks costs less than a walk through this many inodes. */
-  private *hasFewerVersionsThan(inodeCount: number): Generator<void, boolean> {
-    if (inodeCount <= FEW_INODES) return false;
+  /** True if reading the row versions of all entries and blocks costs more than a walk through this many rows. */
+  private *isScanLongerThan(rows: number): Generator<void, boolean> {
+    if (rows <= FEW_ROWS) return true;
     for (const table of [TablePrefix.ENTRIES, TablePrefix.BLOCKS]) {
       const [from, to] = tableKeyBounds(table);
-      if (yield* hasMoreRowsThan(this.store, rowVersionKey(from), rowVersionKey(to), inodeCount)) return false;
+      if (yield* hasMoreRowsThan(this.store, rowVersionKey(from), rowVersionKey(to), rows)) return true;
     }
-    return true;
+    return false;
   }
 
   private *addEntries(from: Uint8Array, to: Uint8Array): Generator<void, void> {
