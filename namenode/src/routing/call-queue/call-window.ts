@@ -3,6 +3,8 @@ import type { CallQueueUserAccount } from './user-account.js';
 /** The limits of a user's window. All users together have no more than the upper one, but each has the lower one. */
 const MIN_WINDOW_MS = 3;
 const MAX_WINDOW_MS = 160;
+/** The upper limit on a worker thread. More reads would only wait for their grants, and then be relayed. */
+const MAX_WORKER_WINDOW_MS = 8;
 /** The limits of the time for calls in one event-loop iteration, and its share of the window. */
 const MIN_SLICE_MS = 1;
 const MAX_SLICE_MS = 5;
@@ -29,10 +31,7 @@ export class CallWindows {
   /** The time of the newest call. */
   private nowMs = 0;
 
-  /**
-   * @param journalWriteMs the duration of a write to the journal. Undefined on a worker thread, whose reads gain nothing
-   * from a large window
-   */
+  /** @param journalWriteMs the duration of a write to the journal; undefined on a worker thread */
   constructor(journalWriteMs: (() => number) | undefined) {
     this.journalWriteMs = journalWriteMs;
   }
@@ -55,9 +54,9 @@ export class CallWindows {
   hasRoom(account: Account): boolean {
     const { reservedMs } = account;
     if (reservedMs < MIN_WINDOW_MS) return true;
-    if (this.journalWriteMs === undefined) return false;
-    const writesMs = Math.min(MAX_COVERED_WRITES_MS, 2 * this.journalWriteMs());
-    return this.reservedMs < MAX_WINDOW_MS && reservedMs < Math.max(writesMs, this.toleratedByOthersMs(account));
+    const maxMs = this.journalWriteMs === undefined ? MAX_WORKER_WINDOW_MS : MAX_WINDOW_MS;
+    const writesMs = Math.min(MAX_COVERED_WRITES_MS, 2 * (this.journalWriteMs?.() ?? 0));
+    return this.reservedMs < maxMs && reservedMs < Math.max(writesMs, this.toleratedByOthersMs(account));
   }
 
   /** The time for calls in one event-loop iteration, after which this user's next call must wait. */
