@@ -1,4 +1,3 @@
-import type { GenerationStamp } from '@rfs/base/ids';
 import { internalBlocksOf } from '@rfs/client/reading';
 import {
   countRecoverableStripes,
@@ -11,23 +10,20 @@ import type { RecoveringBlockProto } from '@rfs/protocol/messages';
 import { formatBlock } from '../store/index.js';
 import { blockFromProto } from '../transfer/index.js';
 import {
+  decideToDelete,
   type RecoveryCandidate,
   type RecoveryCandidates,
-  type RecoveryOptions,
-  withRecoveryCandidates,
-} from './candidates.js';
+  type RecoveryDecision,
+  type RecoveryProcedure,
+} from './procedure.js';
 
 /**
- * Recovers a block group whose writer has stopped (BlockRecoveryWorker.RecoveryTaskStriped). Recovery keeps the full
+ * The rules for a block group whose writer has stopped (BlockRecoveryWorker.RecoveryTaskStriped). Recovery keeps the full
  * stripes that are present in `dataUnits` internal blocks (the safe length). No more data was guaranteed to the writer,
  * because a group cannot be flushed. A group without a full stripe is deleted. (HDFS can never recover a group with too
- * few internal blocks.) Throws if the recovery fails.
+ * few internal blocks.) Throws if the command is incomplete.
  */
-export function recoverBlockGroup(
-  command: RecoveringBlockProto,
-  policy: ErasureCodingPolicy,
-  options: RecoveryOptions,
-): Promise<void> {
+export function blockGroupRecoveryOf(command: RecoveringBlockProto, policy: ErasureCodingPolicy): RecoveryProcedure {
   const members = internalBlocksOf({ ...command.block, blockIndices: command.blockIndices }, policy)
     .flat()
     .map((internalBlock) => ({
@@ -36,19 +32,17 @@ export function recoverBlockGroup(
     }));
   if (members.length < command.block.locs.length)
     throw new Error('the command does not specify which internal block each datanode has');
-  return withRecoveryCandidates(members, options, (found) => synchronize(command, policy, found, options));
+  return { members, suffice: () => false, decide: (found) => decide(command, policy, found) };
 }
 
-async function synchronize(
+function decide(
   command: RecoveringBlockProto,
   policy: ErasureCodingPolicy,
   { replicas, failed, stale }: RecoveryCandidates,
-  { log, commit }: RecoveryOptions,
-): Promise<void> {
+): RecoveryDecision | Error {
   const { dataUnits, cellSizeBytes } = policy;
+  const width = requiredDatanodeCount(policy);
   const group = blockFromProto(command.block.b);
-  const recoveryId = command.newGenStamp as GenerationStamp;
-  const result = { block: command.block.b, newGenStamp: recoveryId, closeFile: true };
   const internalBlocks = longestFirst(replicas);
   const stripes = countRecoverableStripes(
     policy,
@@ -60,42 +54,32 @@ async function synchronize(
     // The namenode will try again, without datanodes that are dead. Stale internal blocks are not awaited, but they leave
     // the deletion to the namenode, which refuses it if bytes are known to have been written.
     if (failed > stale && mayHaveCell - stale >= dataUnits)
-      throw new Error(`${failed - stale} datanodes that may have stripes of ${formatBlock(group)} do not respond`);
-    const unlisted = requiredDatanodeCount(policy) - new Set(command.blockIndices).size;
-    const rfsIsConclusive = mayHaveCell + unlisted < dataUnits;
-    return commit({
-      ...result,
-      newLength: 0,
-      deleteBlock: true,
-      rfsIsConclusive,
-      newTaragets: [],
-      newTargetStorages: [],
-    });
+      return new Error(`${failed - stale} datanodes that may have stripes of ${formatBlock(group)} do not respond`);
+    const unlisted = width - new Set(command.blockIndices).size;
+    return decideToDelete(command, mayHaveCell + unlisted < dataUnits);
   }
-  const newInternalBlockBytes = stripes * cellSizeBytes;
-  const newTaragets = new Array(requiredDatanodeCount(policy)).fill(MISSING_DATANODE_PLACEHOLDER);
-  const newTargetStorages = new Array(requiredDatanodeCount(policy)).fill('');
-  let recovered = 0;
-  for (const { id, peer, info } of internalBlocks.filter(({ info }) => info.lengthBytes >= newInternalBlockBytes)) {
-    const old = { ...group, ...info };
-    try {
-      newTargetStorages[indexInGroup(info.blockId)] = await peer.update(
-        old,
-        recoveryId,
-        info.blockId,
-        newInternalBlockBytes,
+  const newBytes = stripes * cellSizeBytes;
+  return {
+    updates: internalBlocks
+      .filter(({ info }) => info.lengthBytes >= newBytes)
+      .map(({ member, info }) => ({ member, info, newBlockId: info.blockId, newBytes })),
+    resultOf: (updated) => {
+      if (updated.length < dataUnits)
+        return new Error(`Cannot recover ${formatBlock(group)}: only ${updated.length} internal blocks are left`);
+      const byIndex = Array.from({ length: width }, (_, at) =>
+        updated.find(({ info }) => indexInGroup(info.blockId) === at),
       );
-      newTaragets[indexInGroup(info.blockId)] = id;
-      recovered++;
-    } catch (error) {
-      log.warn('a replica could not be recovered', { block: formatBlock(old), datanode: id.ipAddr, error });
-    }
-  }
-  if (recovered < dataUnits)
-    throw new Error(`Cannot recover ${formatBlock(group)}: only ${recovered} internal blocks are left`);
-  const newLength = newInternalBlockBytes * dataUnits;
-  log.info('recovered a block', { block: formatBlock(group), recoveryId, lengthBytes: newLength });
-  await commit({ ...result, newLength, deleteBlock: false, newTaragets, newTargetStorages });
+      return {
+        block: command.block.b,
+        newGenStamp: command.newGenStamp,
+        newLength: newBytes * dataUnits,
+        closeFile: true,
+        deleteBlock: false,
+        newTaragets: byIndex.map((each) => each?.member.id ?? MISSING_DATANODE_PLACEHOLDER),
+        newTargetStorages: byIndex.map((each) => each?.storageId ?? ''),
+      };
+    },
+  };
 }
 
 /** The longest replica of each internal block. */

@@ -1,16 +1,15 @@
 import { maxOf, minOf } from '@rfs/base/collections';
-import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
-import type { DatanodeIDProto, RecoveringBlockProto } from '@rfs/protocol/messages';
-import { type Block, formatBlock, type ReplicaRecoveryInfo } from '../store/index.js';
-import { blockFromProto, blockToProto } from '../transfer/index.js';
-import { recoverBlockGroup } from './block-group-recovery.js';
+import type { BlockId } from '@rfs/base/ids';
+import type { RecoveringBlockProto } from '@rfs/protocol/messages';
+import { formatBlock, type ReplicaRecoveryInfo } from '../store/index.js';
+import { blockFromProto } from '../transfer/index.js';
 import {
+  decideToDelete,
   type RecoveryCandidate,
   type RecoveryCandidates,
-  type RecoveryOptions,
-  withRecoveryCandidates,
-} from './candidates.js';
+  type RecoveryDecision,
+  type RecoveryProcedure,
+} from './procedure.js';
 
 /** The decision of a recovery: which candidates take part, and the length that all of them get. */
 export interface RecoveryPlan<T> {
@@ -80,80 +79,44 @@ function isCertain(candidates: readonly RecoveryCandidate[]): boolean {
   return candidates.some(({ info }) => info.originalState !== 'RWR');
 }
 
-/**
- * Recovers a block as its primary datanode (BlockRecoveryWorker.RecoveryTaskContiguous). Throws when the recovery
- * fails.
- */
-export async function recoverBlock(command: RecoveringBlockProto, options: RecoveryOptions): Promise<void> {
-  if (command.ecPolicy !== undefined) return recoverBlockGroup(command, ecPolicyFromProto(command.ecPolicy), options);
-  const block = blockFromProto(command.block.b);
-  const members = command.block.locs.map(({ id }) => ({ id, command }));
-  await withRecoveryCandidates(
-    members,
-    options,
-    (found) => synchronize(command, block, usable(found, command, block), found.hasEmptyRbw, options),
-    ({ replicas, hasEmptyRbw }) => hasEmptyRbw || keepsAcknowledgedBytes(replicas, command.truncateBlock?.numBytes),
-  );
+/** The rules for the recovery of a replicated block (BlockRecoveryWorker.RecoveryTaskContiguous). */
+export function blockRecoveryOf(command: RecoveringBlockProto): RecoveryProcedure {
+  return {
+    members: command.block.locs.map(({ id }) => ({ id, command })),
+    suffice: ({ replicas, hasEmptyRbw }) =>
+      hasEmptyRbw || keepsAcknowledgedBytes(replicas, command.truncateBlock?.numBytes),
+    decide: (found) => decide(command, found),
+  };
 }
 
-/** The replicas that can take part. Throws if they do not allow a decision. */
-function usable(
+function decide(
+  command: RecoveringBlockProto,
   { replicas, failed, stale, hasEmptyRbw }: RecoveryCandidates,
-  { block: { locs }, rfsUnregistered = 0 }: RecoveringBlockProto,
-  block: Block,
-): RecoveryCandidate[] {
+): RecoveryDecision | Error {
+  const { block: located, newGenStamp, truncateBlock, rfsUnregistered = 0 } = command;
+  const block = blockFromProto(located.b);
+  const name = formatBlock(block);
   const candidates = replicas.filter(({ info }) => info.originalState !== 'TEMPORARY');
-  if (failed === locs.length) throw new Error(`All datanodes failed: block=${formatBlock(block)}`);
-  if (replicas.length > 0 && candidates.length === 0) {
-    throw new Error(
-      `Found ${replicas.length} replica(s) for block ${formatBlock(block)} but none is in RWR or better state.`,
-    );
-  }
+  if (failed === located.locs.length) return new Error(`All datanodes failed: block=${name}`);
+  if (replicas.length > 0 && candidates.length === 0)
+    return new Error(`Found ${replicas.length} replica(s) for block ${name} but none is in RWR or better state.`);
   // Stale replicas are not awaited. They only prevent the deletion of a block of which nothing else is left.
   const absent = failed + rfsUnregistered - (candidates.length > 0 ? stale : 0);
   if (absent > 0 && !hasEmptyRbw && !isCertain(candidates)) {
-    // The unresponsive datanodes may have more data. The namenode will try again.
-    throw new Error(
-      `${absent} of ${locs.length + rfsUnregistered} datanodes do not respond, and the others may lack bytes of ${formatBlock(block)}`,
-    );
+    const all = located.locs.length + rfsUnregistered;
+    return new Error(`${absent} of ${all} datanodes do not respond, and the others may lack bytes of ${name}`);
   }
-  return candidates;
-}
-
-async function synchronize(
-  command: RecoveringBlockProto,
-  block: Block,
-  candidates: readonly RecoveryCandidate[],
-  isNothingAcknowledged: boolean,
-  options: RecoveryOptions,
-): Promise<void> {
-  const recoveryId = command.newGenStamp as GenerationStamp;
-  const result = {
-    block: blockToProto(block),
-    newGenStamp: recoveryId,
-    closeFile: true,
-    newTaragets: [] as DatanodeIDProto[],
-    newTargetStorages: [] as string[],
+  if (candidates.length === 0) return decideToDelete(command, hasEmptyRbw);
+  const { participants, lengthBytes: newLength } = planRecovery(candidates, truncateBlock?.numBytes, block.lengthBytes);
+  const newBlockId = (truncateBlock?.blockId ?? block.blockId) as BlockId;
+  return {
+    updates: participants.map(({ member, info }) => ({ member, info, newBlockId, newBytes: newLength })),
+    resultOf: (updated) => {
+      if (updated.length === 0) return new Error(`Cannot recover ${name}: all datanodes failed`);
+      const newTaragets = updated.map(({ member }) => member.id);
+      const newTargetStorages = updated.map(({ storageId }) => storageId);
+      const closed = { newGenStamp, newLength, closeFile: true, deleteBlock: false };
+      return { block: located.b, ...closed, newTaragets, newTargetStorages };
+    },
   };
-  if (candidates.length === 0) {
-    // None of the queried datanodes has data of the block. The namenode knows whether all datanodes were queried.
-    await options.commit({ ...result, newLength: 0, deleteBlock: true, rfsIsConclusive: isNothingAcknowledged });
-    return;
-  }
-  const agreement = planRecovery(candidates, command.truncateBlock?.numBytes, block.lengthBytes);
-  const newBlockId = (command.truncateBlock?.blockId ?? block.blockId) as BlockId;
-  const newLength = agreement.lengthBytes;
-  for (const { id, peer, info } of agreement.participants) {
-    try {
-      const old = { ...block, generationStamp: info.generationStamp, lengthBytes: info.lengthBytes };
-      const storage = await peer.update(old, recoveryId, newBlockId, newLength);
-      result.newTaragets.push(id);
-      result.newTargetStorages.push(storage);
-    } catch (error) {
-      options.log.warn('a replica could not be recovered', { block: formatBlock(block), datanode: id.ipAddr, error });
-    }
-  }
-  if (result.newTaragets.length === 0) throw new Error(`Cannot recover ${formatBlock(block)}: all datanodes failed`);
-  options.log.info('recovered a block', { block: formatBlock(block), recoveryId, lengthBytes: newLength });
-  await options.commit({ ...result, newLength, deleteBlock: false });
 }

@@ -1,2 +1,3 @@
-export { recoverBlock } from './block-recovery.js';
+export { type RecoveryMember, type RecoveryResponse, recoveryCandidatesOf } from './procedure.js';
+export { recoverBlock, recoveryProcedureOf } from './recover.js';
 export { LocalRecoveryPeer, type RecoveryPeer, RemoteRecoveryPeer } from './recovery-peer.js';

@@ -24,7 +24,8 @@ import {
   TEST_CHECKSUM_FORMAT,
 } from '../store/store.fixture.js';
 import { blockToProto } from '../transfer/index.js';
-import { planRecovery, recoverBlock } from './block-recovery.js';
+import { planRecovery } from './block-recovery.js';
+import { recoverBlock } from './recover.js';
 import { LocalRecoveryPeer, type RecoveryPeer, RemoteRecoveryPeer } from './recovery-peer.js';
 
 const REMOTE = {

@@ -1,9 +1,13 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
-import { internalBlockBytes, internalBlockId } from '@rfs/protocol/erasure-coding';
+import {
+  internalBlockBytes,
+  internalBlockId,
+  MISSING_DATANODE_PLACEHOLDER,
+  requiredDatanodeCount,
+} from '@rfs/protocol/erasure-coding';
 import type { DatanodeInfoProto, LocatedBlockProto } from '@rfs/protocol/messages';
 import { SIM_EC_POLICY, STRIPE_BYTES } from '../model/model-block-groups.js';
-import { byBlockIndex, describeTargets } from '../storage/recovery-outcome.js';
 import { internalBlockText, type SimReplica, type SimReplicaState } from '../storage/replica.js';
 import type { SimDatanode } from '../world/types.js';
 import { drawEdgeCaseLong } from './invalid-calls.js';
@@ -176,4 +180,18 @@ export class SimBlockWriter {
       return true;
     });
   }
+}
+
+/** The datanode of each internal block of a group; undefined where it has none. */
+function byBlockIndex(places: readonly Place[]): (SimDatanode | undefined)[] {
+  const length = requiredDatanodeCount(SIM_EC_POLICY);
+  return Array.from({ length }, (_, at) => places.find(({ index }) => index === at)?.node);
+}
+
+/** The datanodes and their storages, as calls name them. */
+function describeTargets(nodes: readonly (SimDatanode | undefined)[]) {
+  return {
+    ids: nodes.map((node) => node?.id ?? MISSING_DATANODE_PLACEHOLDER),
+    storages: nodes.map((node) => node?.volume.storageId ?? ''),
+  };
 }

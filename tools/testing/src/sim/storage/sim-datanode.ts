@@ -27,7 +27,7 @@ import { type ClockFaults, drawInitialWallClockMs, SimProcess } from '../world/p
 import { simDatanodeHostName } from '../world/racks.js';
 import type { HeartbeatHaStatus, SimDatanode, SimWorld } from '../world/types.js';
 import { incrementalReportEntry, SimDatanodeToNamenodeLink } from './namenode-link.js';
-import { recoverAtOnce } from './recovery-outcome.js';
+import { recoverAtOnce } from './recovery.js';
 import { SimRepairExecutor } from './repairs.js';
 import type { SimReplica } from './replica.js';
 import { SimReplicaCache } from './sim-cache.js';
