@@ -1,3 +1,5 @@
+import { constants } from 'node:os';
+
 /** An operation that a simulated disk is about to do. `number` counts all operations of the disk, from 1. */
 export interface SimulatedDiskOperation {
   readonly number: number;
@@ -29,9 +31,11 @@ export class PowerLost extends Error {
   override readonly name = 'PowerLost';
 }
 
-/** An error like one from the operating system. */
-export function diskError(code: string, operation: string, path: string): NodeJS.ErrnoException {
-  const error: NodeJS.ErrnoException = new Error(`${code}: simulated, ${operation} '${path}'`);
-  error.code = code;
-  return error;
+/** An error like one from the operating system. PERF: it has no stack trace, which would cost 2 % of a simulation. */
+export function diskError(code: keyof typeof constants.errno, operation: string, path: string): NodeJS.ErrnoException {
+  const { stackTraceLimit } = Error;
+  Error.stackTraceLimit = 0;
+  const error = new Error(`${code}: simulated, ${operation} '${path}'`);
+  Error.stackTraceLimit = stackTraceLimit;
+  return Object.assign(error, { code, errno: -constants.errno[code], path });
 }

@@ -3,11 +3,13 @@ export { type DirectoryLock, directoryLockHolder, lockDirectory } from './direct
 export { type DiskSpace, diskSpace } from './disk-space.js';
 export { makeDurableDirectory } from './durable-directory.js';
 export { catchFileNotFound, hasErrorCode } from './error-codes.js';
-export { type DiskFault, type DiskFaultInjector, PowerLost, type SimulatedDiskOperation } from './faults.js';
+export { type DiskFault, type DiskFaultInjector, diskError, PowerLost, type SimulatedDiskOperation } from './faults.js';
 export { nodeDisk } from './node-disk.js';
 export { setPermissions } from './permissions.js';
 export { readPrivateText, syncPath, writeDurableFile, writePrivateFile } from './private-file.js';
 export { removeMatchingFiles } from './remove-entries.js';
 export { readTextIfExists, replaceFile } from './replace-file.js';
 export { SimulatedDisk, type SimulatedDiskOptions } from './simulated-disk.js';
+export { SimulatedFileSystem } from './simulated-file-system.js';
+export type { SimulatedInode } from './simulated-inode.js';
 export { socketPathProblem } from './socket-path.js';

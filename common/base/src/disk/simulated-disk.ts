@@ -1,8 +1,8 @@
 import { posix } from 'node:path';
 import type { Disk, DiskFile, Random } from '../env/index.js';
 import { type DiskFault, type DiskFaultInjector, diskError, PowerLost, type SimulatedDiskOperation } from './faults.js';
-import { SimulatedDirectory } from './simulated-directory.js';
-import { SimulatedFileContent } from './simulated-file-content.js';
+import { SimulatedFileSystem } from './simulated-file-system.js';
+import type { SimulatedInode } from './simulated-inode.js';
 
 export interface SimulatedDiskOptions {
   /**
@@ -15,13 +15,12 @@ export interface SimulatedDiskOptions {
 }
 
 /**
- * A disk in memory that loses unsynced data in a crash. Writes, syncs and removals complete only when the test says so;
- * those of one file complete in the order of their requests. Creations and renames take effect at once. Nothing is
- * durable without its sync: `crash` returns the disk that a machine would find after a power loss. Links, file modes
- * and renames between directories are not simulated.
+ * A `Disk` on a {@link SimulatedFileSystem} whose time stands still and whose directories keep no order, so that nothing is
+ * durable without its sync. Writes, syncs and removals complete only when the test says so; those of one file complete
+ * in the order of their requests. Creations and renames take effect at once. Renames between directories are refused.
  */
 export class SimulatedDisk implements Disk {
-  private root = new SimulatedDirectory();
+  private model = new SimulatedFileSystem('/', { nowMs: () => 0 }, 'any');
   private readonly schedule: ((complete: () => void) => void) | undefined;
   private plan: DiskFaultInjector | undefined;
   private operations = 0;
@@ -72,45 +71,31 @@ export class SimulatedDisk implements Disk {
    */
   crash(random: Random, options: SimulatedDiskOptions = {}): SimulatedDisk {
     const found = new SimulatedDisk(options);
-    found.root = this.root.afterCrash(random);
+    found.model = this.model.afterCrash(random);
     return found;
   }
 
   /** Flips the bits of `mask` in the byte at `position` of a file, like a disk that is worn out. */
   damage(path: string, position: number, mask = 0xff): void {
-    this.fileAt(path).damage(position, mask);
+    this.model.inodeAt(absolute(path)).damage(position, mask);
   }
 
   /** Makes each read that includes the byte at `position` of a file fail with EIO. */
   makeUnreadable(path: string, position: number): void {
-    const content = this.fileAt(path);
-    content.unreadable = [...content.unreadable, position];
+    const inode = this.model.inodeAt(absolute(path));
+    inode.unreadable = [...inode.unreadable, position];
   }
 
   list(directory: string): string[] {
-    this.mustBeOn();
-    const node = this.lookUp(directory);
-    if (node === undefined) return [];
-    if (!(node instanceof SimulatedDirectory)) throw diskError('ENOTDIR', 'list', directory);
-    return node.names();
+    return this.exists(directory) ? this.model.list(absolute(directory)) : [];
   }
 
   makeDirectory(directory: string): void {
     this.mustBeOn();
-    let at = this.root;
-    let path = '';
-    for (const name of namesOf(directory)) {
-      path += `/${name}`;
-      let next = at.get(name);
-      if (next === undefined) {
-        next = new SimulatedDirectory();
-        const parent = at;
-        const created = next;
-        this.perform('makeDirectory', path, () => parent.put(name, created));
-      }
-      if (!(next instanceof SimulatedDirectory)) throw diskError('EEXIST', 'makeDirectory', path);
-      at = next;
-    }
+    const path = absolute(directory);
+    if (this.model.isDirectory(path)) return;
+    this.makeDirectory(posix.dirname(path));
+    this.perform('makeDirectory', path, () => this.model.makeDirectories(path));
   }
 
   open(path: string): DiskFile {
@@ -134,7 +119,7 @@ export class SimulatedDisk implements Disk {
 
   exists(path: string): boolean {
     this.mustBeOn();
-    return this.lookUp(path) !== undefined;
+    return this.model.exists(absolute(path));
   }
 
   remove(path: string, done: (error: Error | null) => void): void {
@@ -143,34 +128,26 @@ export class SimulatedDisk implements Disk {
   }
 
   removeSync(path: string): void {
-    this.mustBeOn();
-    this.fileAt(path);
-    const { directory, name } = this.parentOf(path);
-    this.perform('remove', path, () => directory.remove(name));
+    this.mustExist('remove', path);
+    this.perform('remove', path, () => this.model.unlink(absolute(path)));
   }
 
   rename(from: string, to: string): void {
-    this.mustBeOn();
-    const source = this.parentOf(from);
-    const target = this.parentOf(to);
-    if (source.directory !== target.directory) throw diskError('EXDEV', 'rename', from);
-    if (source.directory.get(source.name) === undefined) throw diskError('ENOENT', 'rename', from);
-    if (source.name === target.name) return;
-    this.perform('rename', from, () => source.directory.rename(source.name, target.name));
+    const [source, target] = [absolute(from), absolute(to)];
+    this.mustExist('rename', from);
+    if (posix.dirname(source) !== posix.dirname(target)) throw diskError('EXDEV', 'rename', from);
+    if (source !== target) this.perform('rename', from, () => this.model.rename(source, target));
   }
 
   syncDirectory(directory: string, done: (error: Error | null) => void): void {
     this.mustBeOn();
-    const node = this.lookUp(directory);
     // Changes after this call are not covered.
-    const changes = node instanceof SimulatedDirectory ? node.changes : 0;
-    this.later(done, () => this.syncChanges(directory, node, changes));
+    const changes = this.model.directoryChanges;
+    this.later(done, () => this.syncChanges(directory, changes));
   }
 
   syncDirectorySync(directory: string): void {
-    this.mustBeOn();
-    const node = this.lookUp(directory);
-    this.syncChanges(directory, node, node instanceof SimulatedDirectory ? node.changes : 0);
+    this.syncChanges(directory, this.model.directoryChanges);
   }
 
   /** For the files of this disk: counts an operation and returns the fault that it meets, if any. */
@@ -196,16 +173,11 @@ export class SimulatedDisk implements Disk {
   }
 
   private opened(path: string, synced: boolean): DiskFile {
-    this.mustBeOn();
-    const { directory, name } = this.parentOf(path);
-    let node = directory.get(name);
-    if (node === undefined) {
-      const created = new SimulatedFileContent();
-      this.perform('create', path, () => directory.put(name, created));
-      node = created;
+    if (!this.exists(path)) {
+      this.mustExist('open', posix.dirname(path));
+      this.perform('create', path, () => this.model.create(absolute(path)));
     }
-    if (!(node instanceof SimulatedFileContent)) throw diskError('EISDIR', 'open', path);
-    return new SimulatedFile(this, path, node, synced);
+    return new SimulatedFile(this, path, this.model.inodeAt(absolute(path)), synced);
   }
 
   /**
@@ -217,16 +189,12 @@ export class SimulatedDisk implements Disk {
     if (fault !== undefined) throw this.errorFor(fault, kind, path);
   }
 
-  private syncChanges(
-    directory: string,
-    node: SimulatedDirectory | SimulatedFileContent | undefined,
-    changes: number,
-  ): void {
-    if (!(node instanceof SimulatedDirectory)) throw diskError('ENOENT', 'syncDirectory', directory);
+  private syncChanges(directory: string, changes: number): void {
+    this.mustExist('syncDirectory', directory);
     // A sync that is cut off by a power loss may complete partially. `crash` selects a random subset anyway.
     const fault = this.begin('syncDirectory', directory);
     if (fault !== undefined) throw this.errorFor(fault, 'syncDirectory', directory);
-    node.sync(changes);
+    this.model.syncDirectory(absolute(directory), changes);
   }
 
   /** Queues `action`. If the power is off when it is due, `action` is dropped and `done` is not called. */
@@ -245,30 +213,9 @@ export class SimulatedDisk implements Disk {
     this.enqueue({ completeFirst });
   }
 
-  private lookUp(path: string): SimulatedDirectory | SimulatedFileContent | undefined {
-    let at: SimulatedDirectory | SimulatedFileContent = this.root;
-    for (const name of namesOf(path)) {
-      const next: SimulatedDirectory | SimulatedFileContent | undefined =
-        at instanceof SimulatedDirectory ? at.get(name) : undefined;
-      if (next === undefined) return undefined;
-      at = next;
-    }
-    return at;
-  }
-
-  private fileAt(path: string): SimulatedFileContent {
-    const node = this.lookUp(path);
-    if (!(node instanceof SimulatedFileContent)) throw diskError('ENOENT', 'file', path);
-    return node;
-  }
-
-  private parentOf(path: string): { directory: SimulatedDirectory; name: string } {
-    const names = namesOf(path);
-    const name = names.pop();
-    const directory = this.lookUp(names.join('/'));
-    if (name === undefined || !(directory instanceof SimulatedDirectory))
-      throw diskError('ENOENT', 'directory of', path);
-    return { directory, name };
+  /** An operation that fails for a missing path is not counted, and meets no fault. */
+  private mustExist(operation: string, path: string): void {
+    if (!this.exists(path)) throw diskError('ENOENT', operation, path);
   }
 }
 
@@ -286,35 +233,34 @@ interface WaitingOperation {
 class SimulatedFile implements DiskFile, Waiting {
   private readonly disk: SimulatedDisk;
   private readonly path: string;
-  private readonly content: SimulatedFileContent;
+  private readonly inode: SimulatedInode;
   private readonly synced: boolean;
   private waiting: WaitingOperation[] = [];
   private closed = false;
 
-  constructor(disk: SimulatedDisk, path: string, content: SimulatedFileContent, synced: boolean) {
+  constructor(disk: SimulatedDisk, path: string, inode: SimulatedInode, synced: boolean) {
     this.disk = disk;
     this.path = path;
-    this.content = content;
+    this.inode = inode;
     this.synced = synced;
   }
 
   size(): number {
     this.mustBeOpen();
-    return this.content.size;
+    return this.inode.sizeBytes;
   }
 
   readSync(into: Uint8Array, position: number): number {
     this.mustBeOpen();
-    if (this.content.unreadable.some((at) => at >= position && at < position + into.length))
-      throw diskError('EIO', 'read', this.path);
-    return this.content.read(into, position);
+    if (!this.inode.isReadable(position, into.length)) throw diskError('EIO', 'read', this.path);
+    return this.inode.read(into, position);
   }
 
   write(pieces: readonly Uint8Array[], position: number, done: (error: Error | null) => void): void {
     this.mustBeOpen();
     let length = 0;
     for (const piece of pieces) length += piece.length;
-    this.content.startWrite(pieces, position);
+    this.inode.startWrite(pieces, position);
     this.waiting.push({ length, done });
     this.disk.enqueue(this);
   }
@@ -328,9 +274,9 @@ class SimulatedFile implements DiskFile, Waiting {
   truncateSync(length: number): void {
     this.mustBeOpen();
     const fault = this.disk.begin('truncate', this.path);
-    if (fault === undefined || fault === 'stop') this.content.cut(length);
+    if (fault === undefined || fault === 'stop') this.inode.resize(length);
     if (fault !== undefined) throw this.disk.errorFor(fault, 'truncate', this.path);
-    this.content.sync();
+    this.inode.sync();
   }
 
   close(): void {
@@ -345,14 +291,14 @@ class SimulatedFile implements DiskFile, Waiting {
     const kind = operation.length === null ? 'sync' : this.synced ? 'syncedWrite' : 'write';
     const fault = this.disk.begin(kind, this.path);
     if (operation.length === null) this.completeSync(fault);
-    else if (fault !== 'stop') this.content.finishWrite(fault === undefined ? operation.length : operation.length >> 1);
+    else if (fault !== 'stop') this.inode.finishWrite(fault === undefined ? operation.length : operation.length >> 1);
     if (kind === 'syncedWrite') this.completeSync(fault);
     if (fault !== 'stop') operation.done(fault === undefined ? null : this.disk.errorFor(fault, kind, this.path));
   }
 
   private completeSync(fault: DiskFault | undefined): void {
-    if (fault === undefined) this.content.sync();
-    else if (fault !== 'stop') this.content.failSync();
+    if (fault === undefined) this.inode.sync();
+    else if (fault !== 'stop') this.inode.failSync();
   }
 
   private mustBeOpen(): void {
@@ -361,9 +307,6 @@ class SimulatedFile implements DiskFile, Waiting {
   }
 }
 
-function namesOf(path: string): string[] {
-  return posix
-    .normalize(path)
-    .split('/')
-    .filter((name) => name !== '' && name !== '.');
+function absolute(path: string): string {
+  return posix.resolve('/', path);
 }

@@ -1,3 +1,4 @@
+import { diskError } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import {
   CLOSE,
@@ -14,7 +15,7 @@ import {
 import { assertInvariant } from '../../world/invariant.js';
 import type { SimProcess } from '../../world/process.js';
 import type { SimScheduler } from '../../world/scheduler.js';
-import { type SimDisk, type SimInode, throwSystemError } from './disk.js';
+import type { SimDisk, SimInode } from './disk.js';
 
 const CAPACITY_BYTES = 2 ** 40;
 /** Far above the descriptors of the real process. */
@@ -24,14 +25,19 @@ const HUNG_POLL_MS = 500;
 const [CALL_MS, SYNC_MS, SLOW_MS] = [2, 20, 400];
 
 type Callback<T> = (error: NodeJS.ErrnoException | null, value: T) => void;
+/** A system call. It gets the path of its file on that file's disk, or '' if it names the file by a descriptor. */
+type Operation<T> = (disk: SimDisk, path: string) => T;
 
-/** The open files of one process, which its threads share. */
+/** The open files and the locks of one process, which its threads share. */
 export class SimOpenFiles {
   readonly scheduler: SimScheduler;
   readonly random: Random;
   readonly bootId: string;
+  /** False for a network file system whose locks do not exclude a second mount. */
+  hasSharedLocks = true;
   private readonly disks: readonly SimDisk[];
   private readonly open = new Map<number, { readonly disk: SimDisk; readonly inode: SimInode }>();
+  private readonly locks = new Set<SimInode | string>();
   private lastDescriptor = FIRST_DESCRIPTOR;
 
   constructor(scheduler: SimScheduler, random: Random, disks: readonly SimDisk[], bootId: string) {
@@ -41,10 +47,9 @@ export class SimOpenFiles {
     this.bootId = bootId;
   }
 
-  diskOf(file: string | number): SimDisk {
-    return typeof file === 'number'
-      ? this.at(file).disk
-      : this.disks.find(({ root }) => `${file}/`.startsWith(`${root}/`))!;
+  /** The disk of a path, and the path on that disk. Each disk is mounted at its root. */
+  resolve(path: string): [disk: SimDisk, path: string] {
+    return [this.disks.find(({ root }) => `${path}/`.startsWith(`${root}/`))!, path];
   }
 
   /** A real descriptor may belong to another file once it is closed, so any use is a bug. */
@@ -62,6 +67,14 @@ export class SimOpenFiles {
   close(descriptor: number): void {
     this.open.delete(descriptor);
   }
+
+  /** Locks the file with this path and inode. Returns the function that unlocks it, or undefined if it is locked already. */
+  lock(path: string, inode: SimInode): (() => void) | undefined {
+    const key = this.hasSharedLocks ? inode : path;
+    if (this.locks.has(key)) return undefined;
+    this.locks.add(key);
+    return () => void this.locks.delete(key);
+  }
 }
 
 /** The system calls of one thread. Each takes effect when it completes, unless the thread has ended by then. */
@@ -76,7 +89,8 @@ export class SimFileCalls implements FileCalls, SystemCalls {
 
   readCached(descriptor: number, into: Uint8Array, position: number): number {
     const { disk, inode } = this.files.at(descriptor);
-    return disk.condition === 'good' && this.files.random.below(2) === 0 ? readInto(inode, into, position) : 0;
+    const isCached = disk.condition === 'good' && this.files.random.below(2) === 0;
+    return isCached && inode.isReadable(position, into.length) ? inode.read(into, position) : 0;
   }
 
   runSteps(steps: readonly SystemCallStep[], done: Parameters<SystemCalls['runSteps']>[1]): void {
@@ -90,7 +104,7 @@ export class SimFileCalls implements FileCalls, SystemCalls {
       const next: Callback<void> = (error) => (error === null ? runFrom(at + 1) : done(at, error.errno!, ...opened));
       this.call(
         step[1],
-        (disk) => this.runStep(disk, step, opened),
+        (disk, path) => this.runStep(disk, path, step, opened),
         next,
         step[0] === SYNC_DIRECTORY ? SYNC_MS : CALL_MS,
       );
@@ -105,18 +119,18 @@ export class SimFileCalls implements FileCalls, SystemCalls {
   readonly syncFileSystem = (directory: string): Promise<void> => this.promise(directory, (disk) => disk.syncAll());
 
   read(descriptor: number, into: Uint8Array, position: number, done: Callback<number>): void {
-    this.call(descriptor, () => readInto(this.files.at(descriptor).inode, into, position), done);
+    this.call(
+      descriptor,
+      () => readable(this.files.at(descriptor).inode, position, into.length).read(into, position),
+      done,
+    );
   }
 
   /** Covers only what was written before the call began. */
   fdatasync(descriptor: number, done: Callback<void>): void {
     const { inode } = this.files.at(descriptor);
-    const { bytes, synced } = inode;
-    const sync = (): void => {
-      // Another sync may have completed meanwhile. Of two, the longer content is taken for the newer one.
-      if (inode.synced === synced || inode.bytes === bytes || inode.synced.length < bytes.length) inode.synced = bytes;
-    };
-    this.call(descriptor, sync, done, SYNC_MS);
+    const { changes } = inode;
+    this.call(descriptor, () => inode.sync(changes), done, SYNC_MS);
   }
 
   ftruncate(descriptor: number, lengthBytes: number, done: Callback<void>): void {
@@ -127,52 +141,57 @@ export class SimFileCalls implements FileCalls, SystemCalls {
     this.call(descriptor, () => statusOf(this.files.at(descriptor).inode), done);
   }
 
-  stat(path: string, done: Callback<FileStatus>): void {
-    this.call(path, (disk) => (disk.isDirectory(path) ? DIRECTORY_STATUS : statusOf(disk.inodeAt(path))), done);
+  stat(file: string, done: Callback<FileStatus>): void {
+    this.call(file, (disk, path) => (disk.isDirectory(path) ? DIRECTORY_STATUS : statusOf(disk.inodeAt(path))), done);
   }
 
   rename(from: string, to: string, done: Callback<void>): void {
-    this.call(from, (disk) => disk.rename(from, to), done);
+    this.call(from, (disk, path) => disk.rename(path, this.pathOn(disk, to)), done);
   }
 
-  unlink(path: string, done: Callback<void>): void {
-    this.call(path, (disk) => disk.unlink(path), done);
+  unlink(file: string, done: Callback<void>): void {
+    this.call(file, (disk, path) => disk.unlink(path), done);
   }
 
   link(from: string, to: string): Promise<void> {
-    return this.promise(from, (disk) =>
-      disk.files.has(to) ? throwSystemError('EEXIST', to) : disk.link(disk.inodeAt(from), to),
-    );
+    return this.promise(from, (disk, path) => disk.link(path, this.pathOn(disk, to)));
   }
 
-  readFile(path: string): Promise<Buffer> {
-    return this.promise(path, (disk) => Buffer.from(disk.inodeAt(path).bytes));
+  readFile(file: string): Promise<Buffer> {
+    return this.promise(file, (disk, path) => Buffer.from(readable(disk.inodeAt(path), 0, Infinity).bytes));
   }
 
   readdir(directory: string): Promise<string[]> {
-    return this.promise(directory, (disk) => disk.list(directory));
+    return this.promise(directory, (disk, path) => disk.list(path));
   }
 
   mkdir(directory: string): Promise<string | undefined> {
-    return this.promise(directory, (disk) => disk.makeDirectories(directory));
+    return this.promise(directory, (disk, path) => {
+      if (disk.isDirectory(path)) return undefined;
+      const first = withSpace(disk).makeDirectories(path)!;
+      return directory.slice(0, directory.length - path.length) + first;
+    });
   }
 
   rmdir(directory: string): Promise<void> {
-    return this.promise(directory, (disk) => disk.removeDirectory(directory));
+    return this.promise(directory, (disk, path) => disk.removeDirectory(path));
   }
 
-  isDirectory(path: string): Promise<boolean> {
-    return this.promise(path, (disk) => disk.isDirectory(path) || !disk.inodeAt(path));
+  isDirectory(file: string): Promise<boolean> {
+    return this.promise(file, (disk, path) => disk.isDirectory(path) || !disk.inodeAt(path));
   }
 
-  changeMode(path: string, change: (mode: number) => number): Promise<void> {
-    return this.promise(path, (disk) => {
+  changeMode(file: string, change: (mode: number) => number): Promise<void> {
+    return this.promise(file, (disk, path) => {
       if (!disk.isDirectory(path)) disk.inodeAt(path).mode = change(disk.inodeAt(path).mode);
     });
   }
 
-  fileId(path: string): Promise<string> {
-    return this.promise(path, (disk) => (disk.isDirectory(path) ? path : `${disk.root}:${disk.inodeAt(path).number}`));
+  fileId(file: string): Promise<string> {
+    return this.promise(
+      file,
+      (disk, path) => `${disk.device}:${disk.isDirectory(path) ? path : disk.inodeAt(path).number}`,
+    );
   }
 
   space(directory: string): ReturnType<FileCalls['space']> {
@@ -182,51 +201,52 @@ export class SimFileCalls implements FileCalls, SystemCalls {
     });
   }
 
-  replace(path: string, content: Uint8Array | string): Promise<void> {
-    return this.promise(path, (disk) => {
-      const inode = disk.newInode();
-      inode.bytes = inode.synced = Buffer.from(content);
-      disk.link(inode, path);
-    });
+  replace(file: string, content: Uint8Array | string): Promise<void> {
+    return this.promise(file, (disk, path) => void withSpace(disk).create(path, Buffer.from(content)));
   }
 
-  /** A machine runs one datanode at a time, so no lock is ever held. */
-  lock(path: string): ReturnType<FileCalls['lock']> {
-    return this.promise(path, (disk) => {
-      if (!disk.files.has(path)) disk.link(disk.newInode(), path);
-      return { release: async () => undefined };
-    });
+  /** A machine runs one datanode at a time, so no other process holds a lock. */
+  async lock(file: string): ReturnType<FileCalls['lock']> {
+    const unlock = await this.promise(file, (disk, path) => this.files.lock(file, openOrCreate(disk, path)));
+    if (unlock === undefined) throw new Error(`Cannot lock storage ${file}`);
+    return { release: async () => unlock() };
   }
 
-  private runStep(disk: SimDisk, step: SystemCallStep, opened: number[]): void {
+  private runStep(disk: SimDisk, path: string, step: SystemCallStep, opened: number[]): void {
     const { files } = this;
     if (step[0] === OPEN) {
-      const [, path, flags] = step;
-      if (flags === OPEN_FLAGS.create && !disk.files.has(path)) disk.link(disk.newInode(), path);
-      const inode = disk.inodeAt(path);
-      if (flags === OPEN_FLAGS.create) disk.resize(inode, 0);
-      opened.push(files.add(disk, inode), inode.bytes.length);
+      const creates = step[2] === OPEN_FLAGS.create;
+      const inode = creates ? openOrCreate(disk, path) : disk.inodeAt(path);
+      if (creates) disk.resize(inode, 0);
+      opened.push(files.add(disk, inode), inode.sizeBytes);
     } else if (step[0] === CLOSE) files.close(step[1]);
-    else if (step[0] === RENAME) disk.rename(step[1], step[2]);
-    else if (step[0] === SYNC_DIRECTORY) disk.syncDirectory(step[1]);
-    else if (step[0] === WRITE) disk.write(files.at(step[1]).inode, step[4], step[2]);
+    else if (step[0] === RENAME) disk.rename(path, this.pathOn(disk, step[2]));
+    else if (step[0] === SYNC_DIRECTORY) disk.syncDirectory(path);
+    else if (step[0] === WRITE) {
+      const [, descriptor, position, , pieces] = step;
+      const { inode } = files.at(descriptor);
+      const grows = pieces.reduce((end, { length }) => end + length, position) > inode.sizeBytes;
+      (grows ? withSpace(disk) : disk).write(inode, pieces, position);
+    }
   }
 
-  private promise<T>(file: string, operation: (disk: SimDisk) => T): Promise<T> {
+  /** Resolves the second path of a call. Throws EXDEV if it is on another disk. */
+  private pathOn(disk: SimDisk, file: string): string {
+    const [other, path] = this.files.resolve(file);
+    if (other !== disk) throw diskError('EXDEV', 'link', file);
+    return path;
+  }
+
+  private promise<T>(file: string, operation: Operation<T>): Promise<T> {
     return new Promise((resolve, reject) =>
       this.call(file, operation, (error, value) => (error === null ? resolve(value) : reject(error))),
     );
   }
 
-  private call<T>(
-    file: string | number,
-    operation: (disk: SimDisk) => T,
-    done: Callback<T>,
-    longestMs = CALL_MS,
-  ): void {
+  private call<T>(file: string | number, operation: Operation<T>, done: Callback<T>, longestMs = CALL_MS): void {
     const { files, thread } = this;
     const { scheduler, random } = files;
-    const disk = files.diskOf(file);
+    const [disk, path] = typeof file === 'number' ? [files.at(file).disk, ''] : files.resolve(file);
     const complete = (): void => {
       if (thread.hasEnded) return;
       if (disk.condition === 'hung') {
@@ -235,7 +255,8 @@ export class SimFileCalls implements FileCalls, SystemCalls {
       }
       let result: Parameters<Callback<T>>;
       try {
-        result = [null, disk.condition === 'failed' ? throwSystemError('EIO', String(file)) : operation(disk)];
+        if (disk.condition === 'failed') throw diskError('EIO', 'access', String(file));
+        result = [null, operation(disk, path)];
       } catch (error) {
         if (!('errno' in (error as Error))) throw error;
         result = [error as Error, undefined as T];
@@ -249,12 +270,22 @@ export class SimFileCalls implements FileCalls, SystemCalls {
 
 const DIRECTORY_STATUS: FileStatus = { size: 4096, nlink: 2, mode: 0o700, mtimeMs: 0, ctimeMs: 0 };
 
-function statusOf({ bytes, links, mode, modifiedMs }: SimInode): FileStatus {
-  return { size: bytes.length, nlink: links, mode, mtimeMs: modifiedMs, ctimeMs: modifiedMs };
+function statusOf({ sizeBytes, links, mode, modifiedMs }: SimInode): FileStatus {
+  return { size: sizeBytes, nlink: links, mode, mtimeMs: modifiedMs, ctimeMs: modifiedMs };
 }
 
-function readInto({ bytes }: SimInode, into: Uint8Array, position: number): number {
-  const part = bytes.subarray(position, position + into.length);
-  into.set(part);
-  return part.length;
+function openOrCreate(disk: SimDisk, path: string): SimInode {
+  return disk.exists(path) ? disk.inodeAt(path) : withSpace(disk).create(path);
+}
+
+/** Throws ENOSPC if the disk is full. */
+function withSpace(disk: SimDisk): SimDisk {
+  if (disk.condition === 'full') throw diskError('ENOSPC', 'write', disk.root);
+  return disk;
+}
+
+/** Throws EIO if the range has a bad sector. */
+function readable(inode: SimInode, position: number, lengthBytes: number): SimInode {
+  if (!inode.isReadable(position, lengthBytes)) throw diskError('EIO', 'read', `inode ${inode.number}`);
+  return inode;
 }
