@@ -1,47 +1,36 @@
-import { posix } from 'node:path';
+import type { Random, Timer } from '@rfs/base/env';
+import { VirtualClock } from '@rfs/base/system';
+import { DiskSet, type FileSystem } from '@rfs/datanode/store';
+import { SimDisk } from '../data-path/machines/disk.js';
+import { SimFileCalls, SimOpenFiles } from '../data-path/machines/file-calls.js';
+import { SimProcess } from '../world/process.js';
+import { SimScheduler } from '../world/scheduler.js';
 
-export interface SimVolumeInode {
-  readonly number: number;
-  bytes: Uint8Array;
-  links: number;
-  isSticky: boolean;
-  /** It lies on a bad sector: every access gives EIO. */
-  isBad: boolean;
-}
-
-/** One file system, by paths that begin with `/` at its root. */
-export interface SimVolume {
-  readonly files: Map<string, SimVolumeInode>;
-  readonly directories: Set<string>;
-}
-
-/** The file systems of a datanode's machine, and where they are mounted. They outlive its processes. */
+/** The disks of a datanode's machine, and where they are mounted. They outlive its processes. */
 export class SimVolumeHost {
   /** By mount point, such as /data0. In this order they are in `dfs.datanode.data.dir`. */
-  readonly mounts = new Map<string, SimVolume>();
+  readonly mounts = new Map<string, SimDisk>();
   bootId = 1;
   /** False for a network file system whose locks do not exclude a second mount. */
   hasSharedLocks = true;
-  private inodes = 0;
+  private devices = 0;
 
-  newVolume(): SimVolume {
-    return { files: new Map(), directories: new Set(['/']) };
+  /** An empty disk, whose paths begin with `/` at its mount point. */
+  newVolume(): SimDisk {
+    return new SimDisk('/', { nowMs: () => 0 }, `device ${++this.devices}`);
   }
 
-  newInode(bytes: Uint8Array): SimVolumeInode {
-    return { number: ++this.inodes, bytes, links: 1, isSticky: false, isBad: false };
+  /** Copies the files with their modes to a new disk. The copies have no hard links and no bad sectors. */
+  copyOf({ files, directories }: SimDisk): SimDisk {
+    const copy = this.newVolume();
+    for (const path of directories) copy.makeDirectories(path);
+    for (const [path, { bytes, mode }] of files) copy.create(path, bytes).mode = mode;
+    copy.syncAll();
+    return copy;
   }
 
-  /** Like `cp -a`. The bytes of an inode are replaced and never changed, so both can share them. */
-  copyOf({ files, directories }: SimVolume): SimVolume {
-    const copies = [...files].map(
-      ([path, { bytes, isSticky }]) => [path, { ...this.newInode(bytes), isSticky }] as const,
-    );
-    return { files: new Map(copies), directories: new Set(directories) };
-  }
-
-  /** The file system of an absolute path, and the path within it. */
-  resolve(path: string): [volume: SimVolume, inside: string] {
+  /** The disk of an absolute path, and the path on that disk. */
+  resolve(path: string): [volume: SimDisk, inside: string] {
     const [, mount = '', inside] = /^(\/[^/]+)(.*)$/.exec(path) ?? [];
     const volume = this.mounts.get(mount);
     if (volume === undefined) throw new Error(`nothing is mounted at ${path}`);
@@ -49,7 +38,59 @@ export class SimVolumeHost {
   }
 }
 
-/** Like `mkdir -p`. */
-export function makeSimVolumeDirectory({ directories }: SimVolume, path: string): void {
-  for (let at = path; !directories.has(at); at = posix.dirname(at)) directories.add(at);
+/** Open files whose disks are found by the mount points of a host. */
+class MountedFiles extends SimOpenFiles {
+  private readonly host: SimVolumeHost;
+
+  constructor(host: SimVolumeHost, scheduler: SimScheduler, random: Random) {
+    super(scheduler, random, [...host.mounts.values()], `boot ${host.bootId}`);
+    this.host = host;
+    this.hasSharedLocks = host.hasSharedLocks;
+  }
+
+  override resolve(path: string): [disk: SimDisk, path: string] {
+    return this.host.resolve(path);
+  }
+}
+
+/**
+ * A datanode process with the product's local file system. System calls that wait at the same time complete in an order
+ * that depends on the seed. The process can be killed before any of them. What it has written until then stays.
+ */
+export class SimVolumeProcess extends SimScheduler {
+  readonly files: FileSystem;
+  /** Resolves when the process is killed. No call completes after that. */
+  readonly killed: Promise<'killed'>;
+  /** How many more system calls the process lives. */
+  callsLeft = Number.POSITIVE_INFINITY;
+  private readonly random: Random;
+  private kill = (): void => undefined;
+
+  constructor(host: SimVolumeHost, random: Random) {
+    super();
+    const thread = new SimProcess(this, { rate: 1, wallMs: 0 }, (work) => work());
+    const calls = new SimFileCalls(new MountedFiles(host, this, random), thread);
+    const disks = new DiskSet({
+      ...{ thread: 0, threads: 64, workers: 0, clock: new VirtualClock(), calls, fileCalls: calls },
+      timeouts: { stallMs: 30_000, failureMs: 600_000 },
+    });
+    for (const mount of host.mounts.keys()) disks.add(mount);
+    this.files = disks.files;
+    this.random = random;
+    this.killed = new Promise((resolve) => {
+      this.kill = () => resolve('killed');
+    });
+  }
+
+  /** Events run as microtasks, so the store's compression, which runs on real threads, cannot change their order. */
+  override after(delayMs: number, run: () => void): Timer {
+    void this.stepSoon();
+    return super.after(delayMs, run);
+  }
+
+  private async stepSoon(): Promise<void> {
+    for (let turns = this.random.below(8); turns >= 0; turns--) await undefined;
+    if (this.callsLeft-- > 0) this.step();
+    else this.kill();
+  }
 }

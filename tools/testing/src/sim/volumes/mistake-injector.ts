@@ -1,20 +1,21 @@
 import { posix } from 'node:path';
 import type { Random } from '@rfs/base/env';
-import { makeSimVolumeDirectory, type SimVolume, type SimVolumeHost, type SimVolumeInode } from './machine.js';
+import type { SimDisk, SimInode } from '../data-path/machines/disk.js';
+import type { SimVolumeHost } from './machine.js';
 
 const DISKS = 3;
 
 /** Makes mistakes with the directories of a datanode while it is down, and lets its files decay. */
 export class VolumeMistakeInjector {
   /** The content that each file of a backup with hard links had when it was made. */
-  readonly linked = new Map<SimVolumeInode, Uint8Array>();
+  readonly linked = new Map<SimInode, Uint8Array>();
   /** How often each mistake was made. */
   readonly made: Record<string, number> = {};
   private readonly machine: SimVolumeHost;
   private readonly random: Random;
-  private readonly disks: SimVolume[];
+  private readonly disks: SimDisk[];
   /** An earlier copy of each disk. */
-  private readonly backups: SimVolume[];
+  private readonly backups: SimDisk[];
 
   constructor(machine: SimVolumeHost, random: Random) {
     this.machine = machine;
@@ -43,7 +44,7 @@ export class VolumeMistakeInjector {
     'disk mounted twice': (disk) => this.mountAnother(this.machine.mounts.get(`/data${disk}`)!),
     'empty VERSION file': (disk) => {
       const copy = this.machine.copyOf(this.disks[disk]!);
-      this.pickFile(copy, /VERSION$/, (_, inode) => this.replace(inode, new Uint8Array()));
+      this.pickFile(copy, /VERSION$/, (_, inode) => this.cut(inode, 0));
       this.mount(disk, copy);
     },
     backup: (disk) => {
@@ -57,9 +58,7 @@ export class VolumeMistakeInjector {
       }
     },
     'file cut short': (disk) =>
-      this.pickFile(this.disks[disk]!, /subdir\d+\/blk_\d+$/, (_, inode) =>
-        this.replace(inode, inode.bytes.subarray(0, inode.bytes.length >> 1)),
-      ),
+      this.pickFile(this.disks[disk]!, /subdir\d+\/blk_\d+$/, (_, inode) => this.cut(inode, inode.sizeBytes >> 1)),
     'bad sector': (disk) =>
       this.pickFile(this.disks[disk]!, /(blk_\d+|rfs-digests|rfs-boot-id)$/, (_, inode) => {
         inode.isBad = true;
@@ -69,9 +68,9 @@ export class VolumeMistakeInjector {
       this.pickFile(volume, /subdir0\/subdir\d\/blk_\d+$/, (path) => {
         const right = posix.dirname(path);
         const wrong = this.pick([`${posix.dirname(right)}/subdir31`, right.replace(/\d$/, '0$&')])!;
-        makeSimVolumeDirectory(volume, wrong);
+        volume.makeDirectories(wrong);
         for (const [from, { bytes }] of [...volume.files]) {
-          if (from.startsWith(path)) volume.files.set(from.replace(right, wrong), this.machine.newInode(bytes));
+          if (from.startsWith(path)) volume.create(from.replace(right, wrong), bytes);
         }
       });
     },
@@ -85,12 +84,12 @@ export class VolumeMistakeInjector {
     for (const [disk, volume] of this.disks.entries()) this.mount(disk, volume);
   }
 
-  private mount(disk: number, volume: SimVolume): void {
+  private mount(disk: number, volume: SimDisk): void {
     this.machine.mounts.set(`/data${disk}`, volume);
   }
 
   /** At the beginning or at the end of `dfs.datanode.data.dir`. */
-  private mountAnother(volume: SimVolume): void {
+  private mountAnother(volume: SimDisk): void {
     const { mounts } = this.machine;
     const others = [...mounts];
     mounts.set(`/extra${mounts.size}`, volume);
@@ -101,12 +100,12 @@ export class VolumeMistakeInjector {
     }
   }
 
-  private replace(inode: SimVolumeInode, bytes: Uint8Array): void {
-    inode.bytes = bytes;
+  private cut(inode: SimInode, lengthBytes: number): void {
+    inode.resize(lengthBytes);
     this.linked.delete(inode);
   }
 
-  private pickFile(volume: SimVolume, pattern: RegExp, change: (path: string, inode: SimVolumeInode) => void): void {
+  private pickFile(volume: SimDisk, pattern: RegExp, change: (path: string, inode: SimInode) => void): void {
     const file = this.pick([...volume.files].filter(([path]) => pattern.test(path)));
     if (file !== undefined) change(...file);
   }

@@ -11,16 +11,15 @@ import {
   StorageDirectories,
 } from '@rfs/datanode/store';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
-import { SimVolumeHost } from './machine.js';
+import { SimVolumeHost, SimVolumeProcess } from './machine.js';
 import { VolumeMistakeInjector } from './mistake-injector.js';
-import { SimProcessFileSystem } from './process-files.js';
 import { checkHardLinkBackupUnchanged, DatanodeStartupChecker } from './volume-checker.js';
 import { VolumeSimWorkload } from './workload.js';
 
 const RIGHT: NamespaceIdentity = { namespaceId: 1, clusterId: 'CID-1', cTime: 0, blockPoolId: 'BP-1' };
 /** That of a namenode that has started before its disk was mounted. */
 const WRONG: NamespaceIdentity = { namespaceId: 2, clusterId: 'CID-2', cTime: 0, blockPoolId: 'BP-2' };
-/** A process that is killed lives for up to this many disk operations, about one start and its work. */
+/** A process that is killed lives for up to this many system calls, about one start and its work. */
 const MAX_LIFE = 300;
 
 /** A planted bug. It is called once for a run, and its result for each process, between the store and its disks. */
@@ -51,8 +50,8 @@ export async function runVolumeSimulation(
     // The first start formats the disks.
     if (start > 0) operator.act();
     const isRight = start === 0 || random.below(10) > 0;
-    const process = new SimProcessFileSystem(machine, random.fork(`process ${start}`));
-    if (start > 0 && random.below(3) === 0) process.operationsLeft = random.below(MAX_LIFE);
+    const process = new SimVolumeProcess(machine, random.fork(`process ${start}`));
+    if (start > 0 && random.below(3) === 0) process.callsLeft = random.below(MAX_LIFE);
     const watch = new DatanodeStartupChecker(machine);
     try {
       const opening = open(machine, wrap(process.files), isRight ? RIGHT : WRONG, random.fork(`start ${start}`));
