@@ -10,7 +10,7 @@ export { DatanodeService, type ReportedHaRole } from './datanode-service.js';
 export { checkNotExcluded, type DatanodeAdminAction, RequestedDatanodeAdminStates } from './hosts/admin-states.js';
 export { readHostFiles } from './hosts/host-files.js';
 export { HostManager } from './hosts/host-manager.js';
-export { EMPTY_HOST_LISTS, HostSet } from './hosts/hosts.js';
+export { EMPTY_HOST_LISTS, HostSet, HostTable } from './hosts/hosts.js';
 export { LeaderOnlyDatanodeCalls } from './leader-datanode-calls.js';
 export { LogCatchUpWaiter } from './log-catch-up-waiter.js';
 export { IncrementalReportPacer } from './report-pacer.js';

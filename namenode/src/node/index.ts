@@ -10,4 +10,5 @@ export { type AssembledMember, assembleMember } from './member/member.js';
 export { checkFeatureSettings, missingFeatureRouteRefusal } from './missing-features.js';
 export { type RunningNamenode, startNamenode } from './node.js';
 export { openAuditFile } from './services/audit.js';
+export { createBlockLengthAsker } from './services/block-lengths.js';
 export { Services } from './services/services.js';

@@ -3,5 +3,6 @@
 
 export { WorkerHub } from './hub.js';
 export type { WorkerLinkDeps } from './link.js';
+export { workerProtocolTable } from './protocol-table.js';
 export { WORKER_METHODS, type WorkerMethod } from './records.js';
 export { WorkerReads } from './worker-reads.js';

@@ -4,7 +4,7 @@ import { RecordChannel, type RecordChannelDeps } from '@rfs/base/threads';
 import { protocols, RELAY_TO_MAIN_THREAD } from '@rfs/protocol/rpc';
 import { type CallContext, encodeResponse, type ReplySink } from '@rfs/protocol/service';
 import type { WorkerHub } from './hub.js';
-import type { WorkerLink } from './link.js';
+import type { ConnectionCheck, WorkerLink } from './link.js';
 import type { WorkerMethod } from './records.js';
 import { WorkerReads, type WorkerReadsDeps } from './worker-reads.js';
 
@@ -23,6 +23,10 @@ export class TestWorker {
   readonly link: WorkerLink;
   /** The callers of the pending calls. A test deletes one to close its connection. */
   readonly connections = new Map<number, CallContext>();
+  /** The two ends of the channel between the threads. */
+  readonly ends: { readonly main: RecordChannel; readonly worker: RecordChannel };
+  /** A test with real connections replaces this by the check of its relay. */
+  checkConnection: ConnectionCheck = (id) => this.connections.get(id);
   private lastConnection = 0;
 
   constructor(hub: WorkerHub, main: TestThread, worker: TestThread, settings: TestWorkerSettings) {
@@ -44,7 +48,8 @@ export class TestWorker {
       },
     };
     this.reads = new WorkerReads({ ...settings, channel: workerEnd, clock: worker.clock, defer: worker.defer, logger });
-    this.link = hub.link(mainEnd, (id) => this.connections.get(id));
+    this.ends = { main: mainEnd, worker: workerEnd };
+    this.link = hub.link(mainEnd, (...call) => this.checkConnection(...call));
   }
 
   /** `sink` gets the response as a client decodes it, or else `relay` is called. */

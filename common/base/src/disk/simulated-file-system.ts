@@ -187,6 +187,7 @@ export class SimulatedFileSystem {
       return inode;
     });
     this.unsynced = [];
+    this.changes++;
     this.replaceTree(root);
   }
 

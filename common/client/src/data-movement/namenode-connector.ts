@@ -1,6 +1,7 @@
 import type { Address, Config } from '@rfs/base/config';
 import type { Clock, Random } from '@rfs/base/env';
 import { FailureError, isFailure, orThrow } from '@rfs/base/failure';
+import { type Network, systemNetwork } from '@rfs/base/network';
 import { exceptionSpecOf } from '@rfs/protocol/exceptions';
 import type {
   BlocksWithLocationsProto,
@@ -39,6 +40,8 @@ interface Operator {
   readonly config: Config;
   readonly user: string;
   readonly credentials: Credentials | undefined;
+  /** By default that of this machine. */
+  readonly network?: Network;
 }
 
 /** A filesystem with the calls that the balancer, the mover and conversions need (NameNodeConnector). */
@@ -55,22 +58,23 @@ export class NamenodeConnector {
   private readonly datanodes = new Map<string, ReconnectingRpcClient>();
   private readonly connectTo: (datanode: DatanodeIDProto) => ReconnectingRpcClient;
 
-  constructor(authority: string, { config, user, credentials }: Operator, clock: Clock, random: Random) {
+  constructor(authority: string, operator: Operator, clock: Clock, random: Random) {
+    const { config, user, credentials, network = systemNetwork } = operator;
     const settings = clientSettings(config);
     const addresses: readonly Address[] = namenodesOf(authority, config);
     const { connectTimeoutMs, callTimeoutMs, pingMs, maxResponseBytes: maxFrameBytes } = settings;
     const timing = { connectTimeoutMs, callTimeoutMs, pingMs, maxFrameBytes };
     const identity = new RpcClientIdentity(random);
     // Each of the two clients reads the other's changes, which its own state id would not cover.
-    const login = { user, credentials, clock, linearizableReads: true };
+    const login = { user, credentials, clock, network, linearizableReads: true };
     this.files = new DfsClient({ ...login, authority, config, random: random.fork('files') });
     this.namenodes = new NamenodeGroup({ ...login, addresses, name: authority, settings, random });
     const fetchKey = async () => (await this.namenodes.call('getDataEncryptionKey', {})).dataEncryptionKey;
-    this.dialer = new DatanodeDialer(settings, clock, fetchKey);
+    this.dialer = new DatanodeDialer(settings, clock, fetchKey, network);
     this.tokenFormat = blockTokenFormatOf(config);
     this.clock = clock;
     this.random = random.fork('connector');
-    const caller = { user, credentials, identity, clock, ...timing };
+    const caller = { user, credentials, identity, clock, network, ...timing };
     this.servers = addresses.map(
       ({ host, port }) => new ReconnectingRpcClient({ host, port, protocol: protocols.namenode, ...caller }),
     );

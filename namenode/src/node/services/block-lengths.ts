@@ -1,5 +1,5 @@
 import type { Config } from '@rfs/base/config';
-import { systemNetwork } from '@rfs/base/network';
+import { type Network, systemNetwork } from '@rfs/base/network';
 import { type DatanodeRpcIdentity, fetchVisibleLength } from '@rfs/client/reading';
 import { Credentials } from '@rfs/protocol/rpc';
 import type { AskBlockLength } from '../../clients/index.js';
@@ -9,10 +9,14 @@ import type { NamenodeEnv } from '../../environment/index.js';
 const TIMEOUT_MS = 1500;
 
 /** Asks the datanodes for the length of an open block, as a reader does. */
-export function createBlockLengthAsker(config: Config, { user, credentials, clock }: NamenodeEnv): AskBlockLength {
+export function createBlockLengthAsker(
+  config: Config,
+  { user, credentials, clock }: Pick<NamenodeEnv, 'user' | 'credentials' | 'clock'>,
+  network: Network = systemNetwork,
+): AskBlockLength {
   const caller: DatanodeRpcIdentity = {
     user,
-    network: systemNetwork,
+    network,
     withToken: (token) => (credentials ?? new Credentials(config, {})).withToken(token),
   };
   const settings = { useDatanodeHostname: false, connectTimeoutMs: TIMEOUT_MS, callTimeoutMs: TIMEOUT_MS };

@@ -5,18 +5,10 @@ import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { RecordChannel, runWorker, type WorkerContext, type WorkerService } from '@rfs/base/threads';
 import { watchClusterCertificate } from '@rfs/base/tls';
 import { openTracer } from '@rfs/base/tracing';
-import {
-  ClusterSecret,
-  ProtocolTable,
-  protocols,
-  RelayWorkerEnd,
-  type RpcCall,
-  type RpcHandlers,
-  workerRpcLimits,
-} from '@rfs/protocol/rpc';
+import { ClusterSecret, RelayWorkerEnd, workerRpcLimits } from '@rfs/protocol/rpc';
 import { MAX_CACHED_DIRECTORIES } from '../../namespace/index.js';
 import { openLmdbViews } from '../../store/index.js';
-import { WORKER_METHODS, type WorkerMethod, WorkerReads } from '../../workers/index.js';
+import { type WorkerMethod, WorkerReads, workerProtocolTable } from '../../workers/index.js';
 import { auditSettings, blockTokenSettings, serviceConfig } from '../config.js';
 import { clientPortOptions, openRpcPort } from '../ports/rpc-port.js';
 import { slowCallSink } from '../slow-calls.js';
@@ -47,14 +39,6 @@ async function start(
   });
   lifecycle.add('reads', () => reads.close());
 
-  const handlers = WORKER_METHODS.map((method) => [
-    method,
-    (call: RpcCall<unknown>, request: unknown) => reads.call(method, request, call, call),
-  ]);
-  const table = new ProtocolTable().add(
-    protocols.client,
-    Object.fromEntries(handlers) as RpcHandlers<typeof protocols.client.methods>,
-  );
   // The main thread has opened the same ports in the same order, and names each by its position.
   const ports: { readonly noDelay: boolean; accept(connection: AcceptedConnection): void }[] = [];
   const network: Network = {
@@ -79,7 +63,7 @@ async function start(
     .of(String(index));
   const server = await openRpcPort(log, {
     ...port,
-    table,
+    table: workerProtocolTable(reads),
     clock,
     network,
     tracer,

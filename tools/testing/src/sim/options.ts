@@ -1,5 +1,3 @@
-import type { SimSettings } from './settings.js';
-
 /**
  * The parts of a simulated cluster, and the faults that happen in it. `drawSimPlan` draws those that are not set.
  */
@@ -8,7 +6,11 @@ export interface SimOptions {
   /**
    * Number of events during which faults happen. The time after that, in which the cluster recovers, does not count.
    */
-  readonly events: number;
+  readonly events?: number;
+  /** True for the product's datanodes and clients, false for models of them. */
+  readonly real?: boolean;
+  /** Instead of a cluster, the store of one datanode starts this often, and an operator makes mistakes with its directories. */
+  readonly starts?: number;
   /** More than one make a federation. It has no zones, no caching and no upgrade. */
   readonly nameservices?: number;
   readonly voters?: number;
@@ -44,14 +46,8 @@ export interface SimOptions {
   readonly backups?: boolean;
   /** The members begin with an older release, and the operator installs the new one on one machine after another. */
   readonly upgrades?: boolean;
-  /** dfs.namenode.fs-limits.min-block-size, if it is not the default. */
-  readonly minBlockBytes?: number;
-  /** Only the product's datanodes check them. */
-  readonly blockTokens?: boolean;
   /** The number of worker threads of each namenode, which serve its frequent reads. */
   readonly workers?: number;
-  /** Timeouts and sizes. */
-  readonly settings?: SimSettings;
   readonly clients?: number;
   /** Average pause of a client between two jobs, in ms. */
   readonly thinkMs?: number;
@@ -66,31 +62,8 @@ export interface SimReport {
   readonly simulatedMs: number;
   /** Two runs have the same value exactly when the same things happened in them. */
   readonly trace: number;
-  readonly committed: number;
-  readonly changes: number;
-  readonly reads: number;
-  /** Number of reads to which a worker thread has responded. */
-  readonly workerReads: number;
-  /** Number of completed blocks that are not empty, and number of blocks that clients have read. */
-  readonly blocks: number;
-  readonly blockReads: number;
-  /** Number of block groups that were completed, and of internal blocks that datanodes have decoded. */
-  readonly groups: number;
-  readonly decodedBlocks: number;
-  /** Number of blocks that only snapshots had for some time. */
-  readonly keptBlocks: number;
-  /** How often a leader reported that a datanode is decommissioned. */
-  readonly emptied: number;
-  /** How often a running namenode went on from the newest checkpoint of a remote store. */
-  readonly jumps: number;
-  /** Number of leaders until the faults ended. */
-  readonly leaders: number;
-  /** In a federation: the ranges that have changed their owner, and the renames and deletes in several groups. */
-  readonly movedRanges: number;
-  readonly coordinatedChanges: number;
-  /** In a federation: the scans of a directory that were joined from several nameservices. */
-  readonly joinedScans: number;
-  readonly restoredBackups: number;
+  /** What the run has done, by names such as `blocks written`. */
+  readonly counts: Readonly<Record<string, number>>;
   /** The error that was found; undefined for a good run. */
   readonly violation: { readonly check: string; readonly message: string; readonly atEvent: number } | undefined;
 }

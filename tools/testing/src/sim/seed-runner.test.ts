@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { simCommandOf } from './commands.js';
+import { commandOf, parseCommandLine } from './command-line.js';
 import { runSeeds, type SeedRunnerDeps, selectSeeds } from './seed-runner.js';
 
 /** Each seed takes 25 s. Seed 11 has a violation, and seed 21 crashes. */
@@ -14,7 +14,7 @@ function simulation(): SeedRunnerDeps & { seeds: number[]; lines: string[] } {
       if (seed === 21) throw new Error('a defect');
       return seed === 11 ? 'wrong' : undefined;
     },
-    commandOf: (seed) => simCommandOf(seed, { nameservices: 2, groups: true, ring: false }),
+    commandOf: (seed) => commandOf({ seed, nameservices: 2, groups: true, ring: false }),
     print: (line) => void lines.push(line),
     monotonicMs: () => seeds.length * 25_000,
   };
@@ -46,5 +46,16 @@ test('a timed run begins with a new seed, and refuses bad flags', () => {
   assert.equal(selectSeeds({}).first, 1);
   assert.ok(selectSeeds({ minutes: '1' }).first >= 1_000_000);
   assert.throws(() => selectSeeds({ minutes: 'ten' }), /not a positive number/);
-  assert.throws(() => selectSeeds({ minutes: '1', runs: '2' }), /exclude each other/);
+  assert.throws(() => parseCommandLine(['--minutes', '1', '--runs', '2']), /exclude each other/);
+  assert.throws(() => parseCommandLine(['--runs', 'ten']), /--runs ten is not a whole number/);
+});
+
+test('the command that repeats a run has its options', () => {
+  const options = { real: false, faultMs: 0, nameservices: 2, groups: true };
+  const { seed, options: parsed } = parseCommandLine(
+    commandOf({ ...options, seed: 7 })
+      .split(' ')
+      .slice(4),
+  );
+  assert.deepEqual([seed, parsed], ['7', options]);
 });

@@ -27,7 +27,6 @@ export function selectSeeds({
   minutes,
 }: Partial<Record<'seed' | 'runs' | 'minutes', string>>): SeedSelection {
   if (minutes !== undefined && !(Number(minutes) > 0)) throw new Error(`--minutes ${minutes} is not a positive number`);
-  if (minutes !== undefined && runs !== undefined) throw new Error('--minutes and --runs exclude each other');
   return {
     first: Number(seed ?? (minutes === undefined ? 1 : LOWEST_NEW_SEED + systemRandom().below(NEW_SEEDS))),
     runs: Number(runs ?? 1),

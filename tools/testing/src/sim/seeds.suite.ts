@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { SIM_EVENTS as EVENTS, runClusterSimulation, type SimOptions } from './index.js';
+import { commandOf } from './command-line.js';
+import type { SimOptions, SimReport } from './options.js';
+import { runSimulation } from './simulate.js';
 
 /** The seeds from `first` to `last`, each plus SIM_SEED_OFFSET, which the scheduled workflow draws. */
 function seedRange(first: number, last: number): number[] {
@@ -9,80 +11,55 @@ function seedRange(first: number, last: number): number[] {
   return Array.from({ length: last - first + 1 }, (_, at) => offset + first + at);
 }
 
-/** Runs the simulator and returns the checksum of the run. When it fails, the message is the command that repeats it. */
-export function simulateAndChecksum(seed: number, events: number): number {
-  const report = runClusterSimulation({ seed, events });
-  assert.equal(report.violation, undefined, `npm run sim -- --seed ${seed} --events ${events}`);
-  return report.trace;
+type Variant = Omit<SimOptions, 'seed'>;
+
+/** Runs a world that must pass. When it fails, the message has the command that repeats it. */
+export async function simulateCleanly(options: SimOptions, print?: (line: string) => void): Promise<SimReport> {
+  const report = await runSimulation(options, {}, print);
+  assert.equal(report.violation, undefined, `${report.violation?.message}\n${commandOf(options)}`);
+  return report;
 }
 
 /** How many worlds a test may need, and the distance between their seeds. */
 const MAX_WORLDS = 10;
 const SEED_STEP = 1000;
 
-/** Runs further seeds until one has counted something. A world with heavy faults may get nothing done. */
-function simulateUntil(
-  counter: 'groups' | 'workerReads' | 'movedRanges' | 'restoredBackups',
-  options: SimOptions,
-  flags: string,
-): void {
-  for (let at = 0; at < MAX_WORLDS; at++) {
-    const seed = Number(options.seed) + at * SEED_STEP;
-    const report = runClusterSimulation({ ...options, seed });
-    assert.equal(report.violation, undefined, `npm run sim -- --seed ${seed} --events ${options.events} ${flags}`);
-    if (report[counter] > 0) return;
-  }
-  assert.fail(`${MAX_WORLDS} runs with ${flags} have no ${counter}`);
+/**
+ * Declares a test of a seed. With `counter`, it runs further seeds until one has counted that, because a world with heavy
+ * faults may get nothing done.
+ */
+export function defineSeedTest(first: number, variant: Variant, counter?: string): void {
+  test(commandOf({ ...variant, seed: first }), async () => {
+    for (let at = 0; at < MAX_WORLDS; at++) {
+      const { counts } = await simulateCleanly({ ...variant, seed: first + at * SEED_STEP });
+      if (counter === undefined || (counts[counter] ?? 0) > 0) return;
+    }
+    assert.fail(`${MAX_WORLDS} runs have no ${counter}`);
+  });
 }
 
 /** Declares a test for each seed from `first` to `last`. */
-export function defineSimSeedTests(first: number, last: number): void {
-  for (const seed of seedRange(first, last)) test(`seed ${seed}`, () => void simulateAndChecksum(seed, EVENTS));
+export function defineSimSeedTests(first: number, last: number, variant: Variant = { real: false }): void {
+  for (const seed of seedRange(first, last)) defineSeedTest(seed, variant);
 }
 
-/** The same for runs without datanodes, which have snapshots, and for runs with block groups, worker threads, the ring, policies, a remote store, a sole namenode or a rolling upgrade. */
+/** The variants of a cluster with modelled datanodes, each with what it must count. */
+const VARIANTS: readonly [Variant, counter?: string][] = [
+  [{ datanodes: 0 }],
+  [{ groups: true }, 'groups written'],
+  [{ workers: 2 }, 'reads by workers'],
+  [{ ring: true }],
+  [{ policies: true }],
+  [{ remote: true }],
+  [{ namenodes: 1 }],
+  [{ namenodes: 2 }],
+  [{ upgrades: true }],
+];
+
+/** Declares a test for each seed and each of those variants. */
 export function defineSimVariantSeedTests(first: number, last: number): void {
-  for (const seed of seedRange(first, last)) {
-    test(`seed ${seed} with snapshots`, () => {
-      const { violation } = runClusterSimulation({ seed, events: EVENTS, datanodes: 0 });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --datanodes 0`);
-    });
-
-    test(`seed ${seed} with block groups`, () => {
-      simulateUntil('groups', { seed, events: EVENTS, groups: true }, '--groups');
-    });
-
-    test(`seed ${seed} with worker threads`, () => {
-      simulateUntil('workerReads', { seed, events: EVENTS, workers: 2 }, '--workers 2');
-    });
-
-    test(`seed ${seed} with the ring`, () => {
-      const { violation } = runClusterSimulation({ seed, events: EVENTS, ring: true });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --ring`);
-    });
-
-    test(`seed ${seed} with access policies`, () => {
-      const { violation } = runClusterSimulation({ seed, events: EVENTS, policies: true });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --policies`);
-    });
-
-    test(`seed ${seed} with a remote store`, () => {
-      const { violation } = runClusterSimulation({ seed, events: EVENTS, remote: true });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --remote`);
-    });
-
-    for (const namenodes of [1, 2]) {
-      test(`seed ${seed} with a majority of ${namenodes + 1} journal nodes`, () => {
-        const { violation } = runClusterSimulation({ seed, events: EVENTS, namenodes });
-        assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --namenodes ${namenodes}`);
-      });
-    }
-
-    test(`seed ${seed} with an upgrade`, () => {
-      const { violation } = runClusterSimulation({ seed, events: EVENTS, upgrades: true });
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${EVENTS} --upgrades`);
-    });
-  }
+  for (const seed of seedRange(first, last))
+    for (const [variant, counter] of VARIANTS) defineSeedTest(seed, { ...variant, real: false }, counter);
 }
 
 /**
@@ -90,40 +67,25 @@ export function defineSimVariantSeedTests(first: number, last: number): void {
  * third a remote store.
  */
 export function defineFederationSeedTests(first: number, last: number, events: number): void {
-  for (const seed of seedRange(first, last)) {
-    const options = { seed, events, nameservices: 2 + (seed % 4), groups: seed % 2 === 0, remote: seed % 3 === 0 };
-    const flags = `--nameservices ${options.nameservices}${options.groups ? ' --groups' : ''}${options.remote ? ' --remote' : ''}`;
-    test(`seed ${seed} with ${options.nameservices} nameservices`, () => {
-      simulateUntil('movedRanges', options, flags);
-    });
-  }
+  for (const seed of seedRange(first, last))
+    defineSeedTest(
+      seed,
+      { events, nameservices: 2 + (seed % 4), groups: seed % 2 === 0, remote: seed % 3 === 0 },
+      'ranges moved',
+    );
 }
 
 /** Declares a test for each seed, with access policies that the root group copies to two others while clients are busy. */
 export function defineFederatedPolicySeedTests(first: number, last: number, events: number): void {
-  for (const seed of seedRange(first, last)) {
-    test(`seed ${seed} with access policies in a federation`, () => {
-      const { violation } = runClusterSimulation({
-        seed,
-        events,
-        thinkMs: 5,
-        datanodes: 0,
-        nameservices: 3,
-        policies: true,
-      });
-      const flags = '--think 5 --datanodes 0 --nameservices 3 --policies';
-      assert.equal(violation, undefined, `npm run sim -- --seed ${seed} --events ${events} ${flags}`);
-    });
-  }
+  defineSimSeedTests(first, last, { events, thinkMs: 5, datanodes: 0, nameservices: 3, policies: true });
 }
 
 /** Declares a test for each seed, with backups of one to three nameservices. Every second one has a remote store. */
 export function defineBackupSeedTests(first: number, last: number, events: number): void {
-  for (const seed of seedRange(first, last)) {
-    const options = { seed, events, backups: true, nameservices: 1 + (seed % 3), remote: seed % 2 === 0 };
-    const flags = `--backups --nameservices ${options.nameservices}${options.remote ? ' --remote' : ''}`;
-    test(`seed ${seed} with backups`, () => {
-      simulateUntil('restoredBackups', options, flags);
-    });
-  }
+  for (const seed of seedRange(first, last))
+    defineSeedTest(
+      seed,
+      { real: false, events, backups: true, nameservices: 1 + (seed % 3), remote: seed % 2 === 0 },
+      'backups restored',
+    );
 }

@@ -5,7 +5,7 @@ import { HOT_STORAGE_POLICY } from '@rfs/namenode/namespace';
 import type { ServiceConfig } from '@rfs/namenode/node';
 
 /** The heartbeat interval of datanodes. */
-export const SIM_DATANODE_HEARTBEAT_MS = 1500;
+const SIM_DATANODE_HEARTBEAT_MS = 1500;
 
 /** Small values, so that new segments begin and old ones are cut all the time. */
 export const SIM_JOURNAL_LIMITS = {

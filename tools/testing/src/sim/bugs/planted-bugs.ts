@@ -1,5 +1,3 @@
-import type { SimOptions } from '../options.js';
-import type { BugHooks } from '../world/types.js';
 import { countInternalBlockTwiceBug, deleteAnyInternalBlockBug, omitReconstructionSourceBug } from './block-groups.js';
 import {
   abandonDamagedBlockBug,
@@ -30,6 +28,7 @@ import {
   readWithoutLeaderCheckBug,
   verifyTokenOnStaleStateBug,
 } from './consensus.js';
+import { DATA_PATH_BUGS } from './data-path.js';
 import {
   claimAnyReplicaBug,
   compareExportTimeAcrossClocksBug,
@@ -72,9 +71,9 @@ import {
   singleReplicas,
   spareDatanodes,
   unsatisfiable,
-  type WorldTest,
   workers,
 } from './needs.js';
+import type { PlantedBug } from './planted-bug.js';
 import { ignoreRacksBug, neverSpreadBug } from './racks.js';
 import { compactBeforeCheckpointBug, ignoreUndoLogBug, refuseOnFetchMissBug } from './remote-stores.js';
 import { forgetFailedRepairsBug, hideRepairStatusBug } from './repairs.js';
@@ -93,23 +92,13 @@ import {
   skipSnapshotCopyOnWriteBug,
   undeleteForAnybodyBug,
 } from './states.js';
+import { VOLUME_BUGS } from './volumes.js';
 import { grantWithoutRouterBug, omitDeletedRowsBug } from './workers.js';
 
-/** A bug that ordinary seeds must find. */
-export interface PlantedBug {
-  readonly name: string;
-  /** The parts without which its code does not run, and which no seed draws. */
-  readonly variant?: Pick<
-    SimOptions,
-    'nameservices' | 'groups' | 'ring' | 'remote' | 'policies' | 'upgrades' | 'backups'
-  >;
-  /** A search skips the seeds whose world fails one of these. They change no world. */
-  readonly needs: readonly WorldTest[];
-  readonly bugHooks: BugHooks;
-}
-
-/** The bugs are planted from outside, between the parts of the product. The product itself has no switches for them. */
+/** All planted bugs. */
 export const PLANTED_BUGS: readonly PlantedBug[] = [
+  ...DATA_PATH_BUGS,
+  ...VOLUME_BUGS,
   {
     name: 'integrity: a damaged row is used',
     needs: [heavy('flip a stored bit')],

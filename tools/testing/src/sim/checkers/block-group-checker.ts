@@ -34,6 +34,7 @@ export class BlockGroupChecker {
 
   /** Every complete group can be decoded. */
   check(): void {
+    if (this.world.datanodes.length === 0) return;
     for (const group of this.groups) if (group.state === 'complete') this.checkReadable(group);
   }
 

@@ -2,7 +2,7 @@ import type { Random, Timer } from '@rfs/base/env';
 import { type ClientMethod, NO_STATE_ID } from '@rfs/protocol/service';
 import { callIdOf, callSerialOf } from '../model/commands.js';
 import { REFUSED_OUTCOME } from '../model/model-blocks.js';
-import { simulateRpcCall } from '../storage/index.js';
+import { simulateRpcCall } from '../storage/rpc.js';
 import { assertInvariant } from '../world/invariant.js';
 import { SimProcess } from '../world/process.js';
 import type { SimClientCall, SimClientReply, SimWorld } from '../world/types.js';

@@ -1,23 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { dataPathCommandOf } from '../commands.js';
-import { runDataPathSimulation } from './simulation.js';
+import { defineSeedTest, simulateCleanly } from '../seeds.suite.js';
 
-/** Short runs with different faults. */
-const SEEDS = [9, 3, 13, 14];
-
-for (const seed of SEEDS) {
-  test(`the data path keeps its guarantees with seed ${seed}`, async () => {
-    const { violation, flushes, faults } = await runDataPathSimulation(seed);
-    assert.equal(violation, undefined, `${violation?.message}; ${dataPathCommandOf(seed)}`);
-    assert.ok(flushes > 0 && faults > 0);
-  });
-}
+// Each of these runs further seeds until one has met its subject.
+defineSeedTest(1, { real: true }, 'writers that had to survive faults');
+defineSeedTest(2, { real: true, groups: true }, 'moves');
+defineSeedTest(3, { real: true, workers: 2 }, 'reads by workers');
+defineSeedTest(4, { real: true, namenodes: 1 }, 'snapshots');
+defineSeedTest(5, { real: true }, 'forgeries');
+defineSeedTest(6, { real: true, datanodes: 6 }, 'datanodes released');
 
 test('one seed gives one history', async () => {
   const history = async (): Promise<unknown[]> => {
     const lines: string[] = [];
-    return [await runDataPathSimulation(SEEDS[0]!, (line) => lines.push(line)), lines];
+    const report = await simulateCleanly({ seed: 1, real: true }, (line) => lines.push(line));
+    assert.ok(report.counts.flushes! > 0 && report.counts.faults! > 0);
+    return [report, lines];
   };
   assert.deepEqual(await history(), await history());
 });

@@ -6,78 +6,92 @@ import { ecPolicyToProto } from '@rfs/protocol/erasure-coding';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
 import { OPERATOR } from '../members/server.js';
 import { SIM_EC_POLICY } from '../model/model-block-groups.js';
-import { SIM_BLOCK_MANAGER_CONFIG } from '../settings.js';
-import { FIRST_DATANODE_ENDPOINT, SimCluster } from '../world/cluster.js';
+import { blockManagerConfigOf } from '../settings.js';
+import { FIRST_DATANODE_ENDPOINT, type SimCluster } from '../world/cluster.js';
 import { simDatanodeHostName } from '../world/racks.js';
-import type { SimMember } from '../world/types.js';
-import { checkDeletionsOf } from './deletion-check.js';
+import type { SimMember, SimNamenodeServices } from '../world/types.js';
+import { configOf } from './config.js';
 import { DatanodeMachine } from './machines/datanode.js';
-import { NAMENODE_PORT, openNamenodePort } from './machines/namenode-port.js';
+import { NAMENODE_PORT, NamenodePort } from './machines/namenode-port.js';
 import { SimSite } from './machines/site.js';
 import { SimTcp } from './machines/tcp.js';
-import { configOf, type DataPathPlan } from './plan.js';
+import type { DataPathPlan } from './plan.js';
 
-/** Clients renew their leases every 30 s. */
-const LEASES = { softMs: 60_000, hardMs: 70_000 };
+const DATA_PORT = 9866;
 
-/** The simulator's namenodes, and the product's datanodes. */
+/** A cluster's namenodes, with the product's datanodes. */
 export class DataPathWorld {
   readonly plan: DataPathPlan;
-  /** The namenodes with their checks. It has no datanodes and clients of its own. */
+  /** The members with their checks. It has no modelled datanodes or clients. */
   readonly cluster: SimCluster;
   readonly site: SimSite;
   readonly datanodes: DatanodeMachine[];
+  /** What the run has done, for its report. */
+  readonly counts: Record<string, number> = {};
   /** From this time on, the only fault is that of the plan's scenario, and it must not fail or stall a writer. */
   protectsWritersFromMs = Number.POSITIVE_INFINITY;
   private readonly startedMs = new Map<SimMember, number>();
+  private readonly configs = new Map<string, Config>();
+  private readonly watchers: ((server: SimNamenodeServices) => void)[] = [];
 
-  constructor(seed: number, plan: DataPathPlan, print: ((line: string) => void) | undefined) {
+  /** @param print gets the logs of all datanodes and clients */
+  constructor(cluster: SimCluster, print: ((line: string) => void) | undefined) {
     // These limits are for one real process. Here they would add up the connections of all machines and runs.
     acceptedConnections.forwardTo({ add: () => undefined, logIn: () => undefined, remove: () => undefined });
-    const members = { voters: plan.namenodes, journalNodes: 0, beginsAlone: false, losesDisks: false };
-    const features = {
-      zones: false,
-      retains: false,
-      minBlockBytes: 1,
-      settings: { services: { leases: LEASES } },
-      blockTokens: plan.hasBlockTokens,
-    };
-    const cluster = new SimCluster(
-      { seed, events: 0, datanodes: 0, clients: 0, workers: 0, ...members, ...features },
-      {},
-    );
     // These checks look at the models of datanodes. The ledger takes their place.
     const { blocks } = cluster.history;
     blocks.completed = blocks.cut = blocks.copied = blocks.missing = () => undefined;
-    const tcp = new SimTcp(cluster.scheduler, cluster.network, plan.socketBufferBytes);
-    this.plan = plan;
+    this.plan = cluster.plan.dataPath!;
     this.cluster = cluster;
-    this.site = new SimSite(tcp, cluster.random.fork('data path'), print);
+    const tcp = new SimTcp(cluster.scheduler, cluster.network, this.plan.socketBufferBytes);
+    const site = new SimSite(tcp, cluster.random.fork('data path'), () => cluster.step(), print);
+    this.site = site;
     const hosts = cluster.members.map(({ member, endpoint }) => tcp.addHost(member.name, endpoint));
     cluster.onStart = (member) => {
+      const { server } = member.running!;
+      const host = hosts[member.endpoint]!;
       this.startedMs.set(member, cluster.scheduler.nowMs);
-      checkDeletionsOf(member.running!.server!, this.site.fail);
-      openNamenodePort(this.site, hosts[member.endpoint]!, member.running!);
+      for (const watch of this.watchers) server && watch(server);
+      new NamenodePort(site, host, member).open(this.configFor('client')).catch(site.fail);
     };
     for (const member of cluster.members) if (member.running !== undefined) cluster.onStart(member);
-    this.datanodes = Array.from({ length: plan.datanodes }, (_, number) => {
+    this.datanodes = Array.from({ length: cluster.plan.datanodes }, (_, number) => {
       const host = tcp.addHost(simDatanodeHostName(number), FIRST_DATANODE_ENDPOINT + number);
-      const config = this.configFor(host.name);
-      return new DatanodeMachine(this.site, host, () => config);
+      return new DatanodeMachine(site, host, cluster.racks.get(host.name)!, () => this.configFor(host.name));
     });
+    cluster.operator.existingStorages = () =>
+      this.datanodes.flatMap(({ ip, storageIds }) => [`${ip}:${DATA_PORT}`, ...storageIds]);
     for (const datanode of this.datanodes) datanode.start();
   }
 
+  /** The namenode that leads now. */
+  get leader(): SimNamenodeServices | undefined {
+    return this.cluster.leader()?.running?.server;
+  }
+
+  /** Adds one to a count, and returns it. */
+  count(name: string): number {
+    this.counts[name] = (this.counts[name] ?? 0) + 1;
+    return this.counts[name];
+  }
+
+  /** Calls `watch` for each namenode that runs, and for each that starts later. */
+  watchNamenodes(watch: (server: SimNamenodeServices) => void): void {
+    this.watchers.push(watch);
+    for (const { running } of this.cluster.members) running?.server && watch(running.server);
+  }
+
   configFor(hostName: string): Config {
-    return configOf(
-      this.plan,
-      this.cluster.members.map(({ member }) => `${member.name}:${NAMENODE_PORT}`),
-      hostName,
-    );
+    const { plan, members } = this.cluster;
+    const namenodes = members
+      .filter(({ isJournalNode }) => !isJournalNode)
+      .map(({ member }) => `${member.name}:${NAMENODE_PORT}`);
+    if (!this.configs.has(hostName)) this.configs.set(hostName, configOf(plan, namenodes, hostName));
+    return this.configs.get(hostName)!;
   }
 
   async enableErasureCoding(): Promise<void> {
-    const { rpc } = this.cluster.leader()!.running!.server!.services.calls;
+    const { rpc } = this.leader!.services.calls;
     const call = <M extends ClientMethod>(method: M, request: RequestOf<M>) =>
       new Promise((reply, reject) =>
         rpc.call(method, request, OPERATOR, { reply, fail: (refusal) => reject(new FailureError(refusal)) }),
@@ -88,7 +102,7 @@ export class DataPathWorld {
 
   /** True if the datanode runs, and the leader hears it. */
   isInService({ uuid, isServing }: DatanodeMachine): boolean {
-    const known = this.cluster.leader()?.running?.server?.blocks.datanodes.get(uuid ?? '');
+    const known = this.leader?.blocks.datanodes.get(uuid ?? '');
     return isServing && known?.alive === true && !known.isSilent;
   }
 
@@ -96,8 +110,11 @@ export class DataPathWorld {
   isDead({ uuid }: DatanodeMachine): boolean {
     const leader = this.cluster.leader();
     const known = leader?.running?.server?.blocks.datanodes.get(uuid ?? '');
-    if (leader === undefined || known !== undefined) return known?.alive === false;
+    if (leader === undefined || leader.isJournalNode || known !== undefined) return known?.alive === false;
     // A little earlier than the namenode, whose clock may be fast.
-    return this.site.scheduler.nowMs - this.startedMs.get(leader)! > 0.95 * heartbeatExpiryMs(SIM_BLOCK_MANAGER_CONFIG);
+    return (
+      this.site.scheduler.nowMs - this.startedMs.get(leader)! >
+      0.95 * heartbeatExpiryMs(blockManagerConfigOf(this.cluster.plan.settings))
+    );
   }
 }

@@ -23,7 +23,7 @@ export function breakCopies(world: SimWorld, holdersOf: (block: ModelBlock) => s
   target.copyFault = 'unreachable';
   const complete = [...history.blocks.byId.values()].filter(({ state }) => state === 'complete');
   const before = new Map(complete.map((block) => [block, holders(block)]));
-  if (random.below(2) === 0) leaving.begin(source);
+  if (random.below(2) === 0) leaving.begin(source, 'decommission');
   const victim = leaving.has(source) ? source : third;
   const repairable = complete.filter((block) => {
     const needed = block.file.isStriped ? countNonEmptyDataBlocks(SIM_EC_POLICY, block.lengthBytes) : 1;

@@ -6,7 +6,7 @@ import { SimCluster } from '../world/cluster.js';
 
 test('the operator declares the lost disks of a pipeline, so that its lease recovery ends', () => {
   const members = { voters: 1, journalNodes: 0, beginsAlone: false, workers: 0 };
-  const cluster = new SimCluster({ seed: 1, events: 0, datanodes: 3, racks: 1, clients: 0, ...members }, {});
+  const cluster = new SimCluster({ seed: 1, real: false, datanodes: 3, racks: 1, clients: 0, ...members }, {});
   const { scheduler } = cluster;
   const runFor = (ms: number): void => {
     const untilMs = scheduler.nowMs + ms;

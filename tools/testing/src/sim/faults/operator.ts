@@ -32,6 +32,9 @@ export class SimOperator {
   private safeUntilMs = 0;
   /** The configuration now. A namenode reads it when it starts, and writes it to the log when it becomes the leader. */
   settings = SETTINGS[0]!;
+  /** The ids of the storages that exist, and the addresses of their datanodes. By default these are modelled. */
+  existingStorages = (): string[] =>
+    this.world.datanodes.flatMap(({ id, volume }) => [volume.storageId, `${id.ipAddr}:${id.xferPort}`]);
 
   constructor(world: SimWorld, initialMembers: readonly RaftMemberInfo[]) {
     this.world = world;
@@ -164,11 +167,10 @@ export class SimOperator {
 
   /** Runs `-declareLost` for each datanode that a lease recovery waits for, if its disk is really lost. */
   private declareLostDisks(): void {
-    const { datanodes, everyMember } = this.world;
+    const { plan, everyMember } = this.world;
     const { process, server } = this.world.leader()?.running ?? {};
     // In a federation, the root group's operator has the datanodes, and acts for all groups.
-    if (datanodes.length === 0) return;
-    const existing = datanodes.flatMap(({ id, volume }) => [volume.storageId, `${id.ipAddr}:${id.xferPort}`]);
+    if (plan.datanodes === 0) return;
     const awaited = everyMember.flatMap(({ running }) =>
       running?.replicator.leading
         ? (running.server?.blocks.stats(running.process.monotonicMs()).awaitedDeadDatanodes ?? [])
@@ -176,7 +178,7 @@ export class SimOperator {
     );
     // After a refusal, the next inspection repeats the command.
     const sink = { reply: () => {}, fail: () => {} };
-    for (const name of awaited.filter((each) => !existing.includes(each)))
+    for (const name of awaited.filter((each) => !this.existingStorages().includes(each)))
       process?.run(() => server?.services.calls.rpc.call('rfsDeclareLost', { name }, OPERATOR, sink));
   }
 

@@ -35,7 +35,7 @@ export class SimFederationOperator {
     root.scheduler.after(this.random.below(PAUSE_MS), () => {
       if (root.isEnding) return;
       if (root.datanodes.length > 0 && this.random.below(DECOMMISSIONS_ONE_IN) === 0)
-        root.leaving.begin(pick(this.random, root.datanodes));
+        root.leaving.begin(pick(this.random, root.datanodes), 'decommission');
       const { process, server } = root.leader()?.running ?? {};
       process?.run(() =>
         server?.services.federation.asCoordinator((each) => this.request(each), assertNoInternalError),

@@ -3,9 +3,10 @@ import type { BlockId } from '@rfs/base/ids';
 import { seededRandom } from '@rfs/base/system';
 import { type FederationRpcMethod, MoveState } from '@rfs/namenode/federation';
 import { pick } from '../clients/workload.js';
+import { strikeModelledCluster } from '../faults/modelled-world.js';
 import { Nemesis } from '../faults/nemesis.js';
 import type { SimPlan } from '../plan.js';
-import { SimDecommissionList } from '../storage/decommission-list.js';
+import { SimLeavingDatanodes } from '../faults/leaving-datanodes.js';
 import { SimCluster } from '../world/cluster.js';
 import { assertInvariant } from '../world/invariant.js';
 import { SimNetwork } from '../world/network.js';
@@ -34,11 +35,13 @@ export class SimFederation {
   readonly inspector: FederatedTreeScanner;
   readonly clients: SimFederatedClient[] = [];
   readonly groups: SimCluster[] = [];
+  /** One for each group. */
+  readonly nemeses: readonly Nemesis[];
   private readonly scheduler = new SimScheduler();
   private readonly network: SimNetwork;
   private readonly random: Random;
   private readonly everyMember: SimMember[] = [];
-  private readonly leaving = new SimDecommissionList(() => this.root);
+  private readonly leaving = new SimLeavingDatanodes(() => this.root);
 
   constructor(plan: SimPlan, bugHooks: BugHooks) {
     const count = plan.nameservices!;
@@ -52,7 +55,9 @@ export class SimFederation {
       this.clients.push(new SimFederatedClient(this.root, this.ledger, number));
     new SimFederationOperator(this.groups, this.random.fork('operator'));
     this.inspector = new FederatedTreeScanner(this.root, this.ledger, this.random.fork('inspector'));
-    for (const group of this.groups) new Nemesis(group, 2 * plan.faultMs * count);
+    this.nemeses = this.groups.map((group) => new Nemesis(group));
+    for (const [at, group] of this.groups.entries())
+      strikeModelledCluster(group, this.nemeses[at]!, 2 * plan.faultMs * count);
   }
 
   /** Runs the simulation until `events` events have happened. */

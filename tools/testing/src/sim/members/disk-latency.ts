@@ -19,6 +19,10 @@ export class SimDiskLatency {
     this.random = random;
   }
 
+  get isNormal(): boolean {
+    return this.stallMs === 0 && this.hung === undefined;
+  }
+
   /** `process` has requested an operation. The disk reports later that it is done. */
   respondLater(process: SimProcess | undefined, complete: () => void): void {
     const respond = (): void => {

@@ -143,6 +143,13 @@ export class SimMemberMachine implements SimMember {
     return this.hasLostSegments || this.damagedPath !== undefined;
   }
 
+  get isWell(): boolean {
+    const { running, pace } = this;
+    if (running === undefined || this.isHarmed || !pace.isNormal || running.replicator.spaceGuard.isFull) return false;
+    const threads = [running.process, ...(running.server?.workers?.running.map(({ thread }) => thread) ?? [])];
+    return threads.every(({ isPaused, hasEnded }) => !isPaused && !hasEnded);
+  }
+
   get isOn(): boolean {
     return this.process !== undefined;
   }

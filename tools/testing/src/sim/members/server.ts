@@ -4,7 +4,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { silentLogger } from '@rfs/base/log';
 import { MetaSaveDirectory } from '@rfs/namenode/admin';
 import type { BlockManager } from '@rfs/namenode/blocks';
-import { CallerResolver } from '@rfs/namenode/clients';
+import { type AskBlockLength, CallerResolver } from '@rfs/namenode/clients';
 import { RaftGroupView, type RaftReplicator } from '@rfs/namenode/consensus/replicator';
 import { type BlockMapLoaderPacing, HostManager } from '@rfs/namenode/datanodes';
 import type { StateMachine } from '@rfs/namenode/namespace';
@@ -65,7 +65,9 @@ export class SimNamenodeProcess implements SimNamenodeServices {
   readonly forwarder: SimLeaderForwarder;
   readonly blocks: BlockManager;
   readonly hosts: HostManager;
+  readonly callers: CallerResolver;
   readonly workers: SimNamenodeWorkers | undefined;
+  askBlockLength: AskBlockLength | undefined;
   private readonly world: SimWorld;
   private readonly member: SimMember;
   private readonly replicator: RaftReplicator;
@@ -93,6 +95,11 @@ export class SimNamenodeProcess implements SimNamenodeServices {
     this.name = `n${member.endpoint}`;
     this.forwarder = new SimLeaderForwarder(world, member, process);
     const groups = new GroupMapping(USER_GROUP_MAPPING, (_user, done) => done([]), process, 1000);
+    this.callers = new CallerResolver(groups, {
+      owner: SIM_SUPERUSER,
+      supergroup: 'supergroup',
+      permissionsEnabled: true,
+    });
     this.hosts = new HostManager(blocks, process, async () => failure('IOException', 'there are no lists'));
     blocks.topology.setTable(world.racks);
     onMarkedExcess(blocks, (datanode, id) => checkRacksAtDeletion(world, this, datanode, id));
@@ -123,12 +130,13 @@ export class SimNamenodeProcess implements SimNamenodeServices {
       limits: {
         ...machine.limits,
         ...world.operator.settings,
-        minBlockSizeBytes: world.plan.minBlockBytes ?? machine.limits.minBlockSizeBytes,
+        minBlockSizeBytes: world.plan.dataPath === undefined ? machine.limits.minBlockSizeBytes : 1,
         deleteRetentionMs: retentionMsOf(world),
       },
-      blockTokens: world.plan.blockTokens ? SIM_BLOCK_TOKENS : undefined,
+      blockTokens: world.plan.dataPath?.hasBlockTokens ? SIM_BLOCK_TOKENS : undefined,
+      ...(world.plan.dataPath && { askBlockLength: (block, done) => this.askBlockLength!(block, done) }),
       hostName: this.name,
-      callers: new CallerResolver(groups, { owner: SIM_SUPERUSER, supergroup: 'supergroup', permissionsEnabled: true }),
+      callers: this.callers,
       hosts: this.hosts,
       keyProvider: world.kms?.seenBy(process),
       metaFiles: new MetaSaveDirectory(member.disk, '/logs'),

@@ -6,7 +6,7 @@ import { type TestThread, TestWorker } from '@rfs/namenode/workers/worker.fixtur
 import type { CallContext, ClientMethod, ReplySink } from '@rfs/protocol/service';
 import { SIM_BLOCK_TOKENS } from '../settings.js';
 import { SimProcess } from '../world/process.js';
-import type { SimWorld } from '../world/types.js';
+import type { SimWorkerThread, SimWorld } from '../world/types.js';
 import type { HashedMemoryStore } from './hashed-store.js';
 
 const MAX_FLUSH_INTERVAL_MS = 6000;
@@ -18,20 +18,16 @@ const MAX_DELAY_MS = 60;
 /** How many directories the workers keep in memory. This must not affect any result. */
 const CACHED_DIRECTORIES = [1 << 16, 2];
 
-interface Running {
-  readonly thread: SimProcess;
-  readonly worker: TestWorker;
-}
-
 /** The worker threads of a simulated namenode. Each can be paused or killed by itself, and stops with its process. */
 export class SimNamenodeWorkers {
+  readonly running: SimWorkerThread[] = [];
+  onStart = (_started: SimWorkerThread): void => undefined;
   private readonly world: SimWorld;
   private readonly process: SimProcess;
   private readonly services: Services;
   private readonly store: HashedMemoryStore;
   private readonly random: Random;
   private readonly hub: WorkerHub;
-  private readonly running: Running[] = [];
   /** What the file of each store has. A store that was replaced keeps its last state. */
   private readonly durable = new Map<string, HashedMemoryStore>();
 
@@ -123,11 +119,12 @@ export class SimNamenodeWorkers {
       release: services.machine.release,
       config: services.clients.config,
       callQueue: services.routing.callQueue.settings,
-      blockTokens: world.plan.blockTokens ? SIM_BLOCK_TOKENS : undefined,
+      blockTokens: world.plan.dataPath?.hasBlockTokens ? SIM_BLOCK_TOKENS : undefined,
       audit: undefined,
       auditsDecisions: false,
     });
     this.running[index] = { thread, worker };
+    this.onStart(this.running[index]);
   }
 
   /** Messages are delayed, but keep their order, also while a thread is paused. None arrives after the worker has ended. */

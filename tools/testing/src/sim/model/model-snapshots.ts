@@ -5,6 +5,8 @@ import type { ModelInode, ModelSnapshot } from './model-files.js';
 import { resolveModelPath } from './model-path.js';
 import { anySnapshotExists, deleteModelSnapshot } from './model-snapshot-only.js';
 
+type FlushedBlock = NonNullable<CommandMessage<typeof CommandKind.CREATE_SNAPSHOT>['flushed']>['blocks'][number];
+
 /** The name of the directory that contains a directory's snapshots. */
 export const DOT_SNAPSHOT = '.snapshot';
 
@@ -33,10 +35,11 @@ export class ModelSnapshots {
       case CommandKind.ALLOW_SNAPSHOT:
         return this.allow(root, caller, message as CommandMessage<typeof kind>);
       case CommandKind.CREATE_SNAPSHOT: {
-        const { path, name, captureOpenFiles, maxKeptXAttrBytes } = message as CommandMessage<typeof kind>;
+        const { path, name, captureOpenFiles, maxKeptXAttrBytes, flushed } = message as CommandMessage<typeof kind>;
         const top = this.ownTop(root, caller, path);
         if (top === undefined || this.find(top, name) !== undefined) return REFUSED_OUTCOME;
         if (!caller.superuser && maxKeptXAttrBytes === 0 && this.hasKeptXAttrs(top, actual)) return REFUSED_OUTCOME;
+        for (const each of flushed?.blocks ?? []) recordFlushedLength(top, each);
         const snapshot = snapshotOf(top, name, captureOpenFiles === true);
         this.roots.get(top)!.push(snapshot);
         this.keepsXAttrs.set(snapshot, false);
@@ -169,6 +172,16 @@ export function updateOpenFileSnapshots(file: ModelInode): void {
 export function freezeOpenFileSnapshots(file: ModelInode): void {
   for (const snapshot of file.followers.keys()) for (const { id } of file.blocks) snapshot.blocks.add(id);
   file.followers.clear();
+}
+
+/** A datanode has told the leader this length. It counts if the block is still being written by the same pipeline. */
+function recordFlushedLength(node: ModelInode, flushed: FlushedBlock): void {
+  const { blockId, stamp, lengthBytes = 0 } = flushed.block;
+  const last = node.blocks.at(-1);
+  const isOpen = last?.state === 'open' || last?.state === 'recovering';
+  if (isOpen && last.id === blockId && last.stamp === stamp && node.cutTo < 0)
+    last.lengthBytes = Math.max(last.lengthBytes, lengthBytes);
+  for (const child of node.children?.values() ?? []) recordFlushedLength(child, flushed);
 }
 
 function snapshotOf(top: ModelInode, name: string, capturesOpenFiles: boolean): ModelSnapshot {

@@ -1,6 +1,8 @@
 import { posix } from 'node:path';
 import type { Random } from '@rfs/base/env';
 import type { SimDisk, SimInode } from '../data-path/machines/disk.js';
+import type { FaultKind } from '../faults/kinds.js';
+import { drawKind, type Mix } from '../world/swarm.js';
 import type { SimVolumeHost } from './machine.js';
 
 const DISKS = 3;
@@ -12,13 +14,15 @@ export class VolumeMistakeInjector {
   /** How often each mistake was made. */
   readonly made: Record<string, number> = {};
   private readonly machine: SimVolumeHost;
+  private readonly faults: Mix<FaultKind>;
   private readonly random: Random;
   private readonly disks: SimDisk[];
   /** An earlier copy of each disk. */
   private readonly backups: SimDisk[];
 
-  constructor(machine: SimVolumeHost, random: Random) {
+  constructor(machine: SimVolumeHost, faults: Mix<FaultKind>, random: Random) {
     this.machine = machine;
+    this.faults = faults;
     this.random = random;
     this.disks = Array.from({ length: DISKS }, () => machine.newVolume());
     this.backups = Array.from({ length: DISKS }, () => machine.newVolume());
@@ -30,13 +34,14 @@ export class VolumeMistakeInjector {
     this.mountAll();
     this.machine.hasSharedLocks = this.random.below(3) > 0;
     for (let left = this.random.below(DISKS); left > 0; left--) {
-      const [name, mistake] = this.pick(Object.entries(this.mistakes))!;
+      const name = drawKind(this.random, this.faults) as FaultKind<'directories'> | undefined;
+      if (name === undefined) return;
       this.made[name] = (this.made[name] ?? 0) + 1;
-      mistake(this.random.below(DISKS));
+      this.mistakes[name](this.random.below(DISKS));
     }
   }
 
-  private readonly mistakes: Readonly<Record<string, (disk: number) => void>> = {
+  private readonly mistakes: Readonly<Record<FaultKind<'directories'>, (disk: number) => void>> = {
     'missing directory': (disk) => this.mount(disk, this.machine.newVolume()),
     'old directory': (disk) => this.mount(disk, this.machine.copyOf(this.backups[disk]!)),
     'copied directory': (disk) => this.mountAnother(this.machine.copyOf(this.disks[disk]!)),

@@ -10,7 +10,10 @@ import {
   RoundRobinPolicy,
   StorageDirectories,
 } from '@rfs/datanode/store';
+import type { SimReport } from '../options.js';
+import type { SimPlan } from '../plan.js';
 import { assertInvariant, InvariantViolation } from '../world/invariant.js';
+import type { BugHooks } from '../world/types.js';
 import { SimVolumeHost, SimVolumeProcess } from './machine.js';
 import { VolumeMistakeInjector } from './mistake-injector.js';
 import { checkHardLinkBackupUnchanged, DatanodeStartupChecker } from './volume-checker.js';
@@ -22,30 +25,27 @@ const WRONG: NamespaceIdentity = { namespaceId: 2, clusterId: 'CID-2', cTime: 0,
 /** A process that is killed lives for up to this many system calls, about one start and its work. */
 const MAX_LIFE = 300;
 
-/** A planted bug. It is called once for a run, and its result for each process, between the store and its disks. */
-export type VolumeBugHooks = () => (files: FileSystem) => FileSystem;
-
-export interface VolumeSimReport {
-  /** How often each mistake was made. */
-  readonly mistakes: Readonly<Record<string, number>>;
-  /** The error that was found; undefined for a good run. */
-  readonly violation: { readonly check: string; readonly message: string; readonly atStart: number } | undefined;
-}
-
 /**
  * Starts the real store of a datanode `starts` times on simulated disks. In between, it is used and killed, and an operator
- * makes mistakes with its directories. The same seed gives the same run.
+ * makes mistakes with its directories. Each start counts as one event of the report.
  */
 export async function runVolumeSimulation(
-  seed: number,
-  starts: number,
-  bugHooks?: VolumeBugHooks,
-): Promise<VolumeSimReport> {
+  { seed, starts = 0, faults }: SimPlan,
+  bugHooks: BugHooks,
+): Promise<SimReport> {
   const random = seededRandom(seed);
   const machine = new SimVolumeHost();
-  const operator = new VolumeMistakeInjector(machine, random.fork('operator'));
+  const operator = new VolumeMistakeInjector(machine, faults, random.fork('operator'));
   const workload = new VolumeSimWorkload(random.fork('workload'));
-  const wrap = bugHooks?.() ?? ((files) => files);
+  const wrap = bugHooks.volumeFiles?.() ?? ((files) => files);
+  const reportOf = (events: number, violation: SimReport['violation']): SimReport => ({
+    seed,
+    events,
+    simulatedMs: 0,
+    trace: 0,
+    counts: operator.made,
+    violation,
+  });
   for (let start = 0; start < starts; start++) {
     // The first start formats the disks.
     if (start > 0) operator.act();
@@ -72,10 +72,10 @@ export async function runVolumeSimulation(
       checkHardLinkBackupUnchanged(operator.linked);
     } catch (error) {
       if (!(error instanceof InvariantViolation)) throw error;
-      return { mistakes: operator.made, violation: { check: error.check, message: error.message, atStart: start } };
+      return reportOf(start, { check: error.check, message: error.message, atEvent: start });
     }
   }
-  return { mistakes: operator.made, violation: undefined };
+  return reportOf(starts, undefined);
 }
 
 async function open(

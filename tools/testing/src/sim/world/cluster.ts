@@ -16,6 +16,7 @@ import { RaftChecker } from '../checkers/raft-checker.js';
 import { SimClient } from '../clients/client.js';
 import { RecentFiles, type WorkloadLimits } from '../clients/workload.js';
 import { breakCopies } from '../faults/broken-copies.js';
+import { SimLeavingDatanodes } from '../faults/leaving-datanodes.js';
 import { SimOperator } from '../faults/operator.js';
 import { SimRollingUpgrade } from '../faults/upgrade.js';
 import { hashOfRows } from '../members/hashed-store.js';
@@ -23,7 +24,7 @@ import { replicatorInternalsOf } from '../members/internals.js';
 import { SimMemberMachine } from '../members/member.js';
 import type { SimOptions } from '../options.js';
 import { drawSimPlan, type SimPlan } from '../plan.js';
-import { SimDatanodeMachine, SimDecommissionList } from '../storage/index.js';
+import { SimDatanodeMachine } from '../storage/sim-datanode.js';
 import { assertInvariant } from './invariant.js';
 import { SimKms } from './kms.js';
 import { NO_LINK_FAULTS, SimNetwork } from './network.js';
@@ -33,8 +34,8 @@ import { SimRemoteStore } from './remote-store.js';
 import { SimScheduler } from './scheduler.js';
 import type {
   BugHooks,
-  DecommissionListView,
   ForwardedCall,
+  LeavingDatanodesView,
   SimClientCall,
   SimClientReply,
   SimDatanode,
@@ -77,7 +78,7 @@ export class SimCluster implements SimWorld {
   private readonly eventChecker: NamespaceEventChecker;
   readonly operator: SimOperator;
   readonly upgrade: SimRollingUpgrade;
-  readonly leaving: DecommissionListView;
+  readonly leaving: LeavingDatanodesView;
   readonly bugHooks: BugHooks;
   readonly plan: SimPlan;
   readonly files = new RecentFiles();
@@ -102,7 +103,7 @@ export class SimCluster implements SimWorld {
     this.scheduler = place?.scheduler ?? new SimScheduler();
     this.history = place?.history ?? new AppliedLogHistory(drawOrigin(options));
     this.eventChecker = new NamespaceEventChecker(this.history.baseIndex + 1);
-    this.leaving = place?.leaving ?? new SimDecommissionList(() => this);
+    this.leaving = place?.leaving ?? new SimLeavingDatanodes(() => this);
     this.everyMember = place?.everyMember ?? [];
     this.random = seededRandom(options.seed);
     this.racks = place?.racks ?? drawRacks(options);
@@ -131,6 +132,7 @@ export class SimCluster implements SimWorld {
         this.restartAfter(member, this.random.below(JOIN_MS));
       }
     }
+    if (this.plan.dataPath !== undefined) return;
     for (let number = 0; number < datanodes; number++) {
       const node = new SimDatanodeMachine(this, FIRST_DATANODE_ENDPOINT + number, number);
       this.datanodes.push(node);
@@ -143,10 +145,15 @@ export class SimCluster implements SimWorld {
 
   /** Runs the simulation until `events` events have happened. */
   run(events: number): void {
+    while (this.scheduler.eventCount < events && this.step());
+  }
+
+  /** Runs the next event, and now and then compares the members. Returns false when there is none. */
+  step(): boolean {
     const { scheduler } = this;
-    while (scheduler.eventCount < events && scheduler.step()) {
-      if (scheduler.eventCount % COMPARE_EVERY === 0) this.compare();
-    }
+    if (!scheduler.step()) return false;
+    if (scheduler.eventCount % COMPARE_EVERY === 0) this.compare();
+    return true;
   }
 
   /** No new faults happen. Some members may stay down forever, as long as a quorum is left. */
@@ -180,6 +187,13 @@ export class SimCluster implements SimWorld {
     assertInvariant(this.isConverged(), 'liveness', () => this.describeState());
     this.waitUntilHealthy(() => findIntegrityViolation(this), 'integrity');
     this.settle();
+    this.checkFinalStates();
+    const findUnrepaired = breakCopies(this, (block) => this.blockChecker.holdersOf(block));
+    this.waitUntilHealthy(findUnrepaired, 'repair ends');
+  }
+
+  /** Checks the rows and the events of the namenodes, which must have applied the whole log. */
+  checkFinalStates(): void {
     for (const { id, running, isJournalNode } of this.members) {
       if (running === undefined || isJournalNode) continue;
       const { rowsHash } = running.store;
@@ -191,8 +205,6 @@ export class SimCluster implements SimWorld {
       );
     }
     this.eventChecker.check(this.history.root);
-    const findUnrepaired = breakCopies(this, (block) => this.blockChecker.holdersOf(block));
-    this.waitUntilHealthy(findUnrepaired, 'repair ends');
   }
 
   /**

@@ -90,6 +90,10 @@ export class SimNetwork {
     this.flapping.clear();
   }
 
+  get hasCuts(): boolean {
+    return this.cut.size + this.flapping.size > 0;
+  }
+
   isCut(from: number, to: number): boolean {
     if (this.cut.size > 0 && this.cut.has(link(from, to))) return true;
     const periodMs = this.flapping.size === 0 ? undefined : this.flapping.get(link(from, to));

@@ -8,7 +8,9 @@ import type {
   ReplicaNameserviceTracker,
   ReportedVolume,
 } from '@rfs/datanode/reports';
-import type { BlockManager } from '@rfs/namenode/blocks';
+import type { FileSystem } from '@rfs/datanode/store';
+import type { BlockManager, Datanode } from '@rfs/namenode/blocks';
+import type { AskBlockLength, CallerResolver } from '@rfs/namenode/clients';
 import type { IntegrityMonitor } from '@rfs/namenode/consensus/integrity';
 import type { MembershipManager } from '@rfs/namenode/consensus/peers';
 import type { LogEntry, PeerId, RaftMessage } from '@rfs/namenode/consensus/raft';
@@ -25,6 +27,7 @@ import type { NamespaceLimits, ReleaseLogVersions, StateMachine } from '@rfs/nam
 import type { Services } from '@rfs/namenode/node';
 import type { ForwardCallback, LeaderForwarder } from '@rfs/namenode/routing';
 import type { RemoteStoreConnection, VerifiedStore } from '@rfs/namenode/store';
+import type { TestWorker } from '@rfs/namenode/workers/worker.fixture';
 import type {
   DatanodeCommandProto,
   DatanodeIDProto,
@@ -55,7 +58,7 @@ import type { SimScheduler } from './scheduler.js';
 export interface SimWorld {
   /** Called when the program of a member has started. */
   onStart: (member: SimMember) => void;
-  /** See `SimReport.workerReads`. */
+  /** The number of reads to which a worker thread has responded. */
   workerReads: number;
   readonly scheduler: SimScheduler;
   readonly history: AppliedLogHistory;
@@ -68,6 +71,7 @@ export interface SimWorld {
   /** Undefined unless this is one group of a federation. */
   readonly place: SimFederationContext | undefined;
   readonly leases: LeaseCheckerView;
+  /** The modelled datanodes. A world with real ones has none. */
   readonly datanodes: SimDatanode[];
   /** The rack path of each host name. */
   readonly racks: ReadonlyMap<string, string>;
@@ -75,7 +79,7 @@ export interface SimWorld {
   readonly groupChecker: GroupCheckerView;
   readonly operator: OperatorView;
   readonly upgrade: UpgradeView;
-  readonly leaving: DecommissionListView;
+  readonly leaving: LeavingDatanodesView;
   readonly bugHooks: BugHooks;
   readonly plan: SimPlan;
   readonly files: RecentFiles;
@@ -130,7 +134,7 @@ export interface SimFederationContext {
   readonly scheduler: SimScheduler;
   readonly network: SimNetwork;
   readonly history: AppliedLogHistory;
-  readonly leaving: DecommissionListView;
+  readonly leaving: LeavingDatanodesView;
   /** Each group enters its own. */
   readonly everyMember: SimMember[];
   readonly clients: readonly { receive(reply: SimClientReply): void }[];
@@ -166,6 +170,8 @@ export interface SimMember {
   readonly member: RaftMemberInfo;
   /** Gives it a disk on which it is a initial member of the group. */
   bootstrap(initialMembers: readonly RaftMemberInfo[]): void;
+  /** True while the program runs, no thread is paused, and the disk works normally. */
+  readonly isWell: boolean;
   /** True while the power is on. */
   readonly isOn: boolean;
   /** Starts the program with the data on the disk. */
@@ -190,8 +196,11 @@ export interface SimNamenodeServices {
   readonly forwarder: SimForwarderView;
   readonly blocks: BlockManager;
   readonly hosts: HostManager;
-  /** Undefined in a world without worker threads. The faults hit a random one. */
-  readonly workers: { kill(): void; pause(forMs: number): void } | undefined;
+  readonly callers: CallerResolver;
+  /** Undefined in a world without worker threads. */
+  readonly workers: SimWorkersView | undefined;
+  /** In a world with real datanodes, the namenode's port sets this. */
+  askBlockLength: AskBlockLength | undefined;
   /** A full report of the datanode has been processed. */
   reported(node: SimDatanode): void;
   /**
@@ -218,7 +227,23 @@ export interface SimNamenodeServices {
   handleForwarded(from: number, call: ForwardedCall, done: ForwardCallback): void;
 }
 
-/** A datanode: its disk, and the program while it runs. */
+/** A worker thread of a namenode. */
+export interface SimWorkerThread {
+  readonly thread: SimProcess;
+  readonly worker: TestWorker;
+}
+
+/** What the other parts use of `SimNamenodeWorkers`. The faults hit a random worker. */
+interface SimWorkersView {
+  /** A worker that was killed stays here until it is replaced. */
+  readonly running: readonly SimWorkerThread[];
+  /** Called for a worker that replaces one. */
+  onStart: (started: SimWorkerThread) => void;
+  kill(): void;
+  pause(forMs: number): void;
+}
+
+/** A modelled datanode: its disk, and the program while it runs. */
 export interface SimDatanode {
   /** Makes every repair fail that has this datanode as its source, or as its target. */
   copyFault: 'unreadable' | 'unreachable' | undefined;
@@ -290,13 +315,34 @@ interface UpgradeView {
   versionsOf(machine: StateMachine): MemberLogVersions;
 }
 
-/** What the other parts use of `SimDecommissionList`. */
-export interface DecommissionListView {
+export type WayOfLeaving = 'decommission' | 'maintenance';
+
+/** A modelled or real datanode, as an operator knows it. */
+export interface ListedDatanode {
+  readonly ip: string;
+  readonly id: Pick<DatanodeIDProto, 'hostName' | 'datanodeUuid'>;
+}
+
+/** What the other parts use of `SimLeavingDatanodes`. */
+export interface LeavingDatanodesView {
+  /** How often a leader has reported that a datanode may be stopped. */
   readonly emptied: number;
-  begin(node: SimDatanode): void;
-  has(node: SimDatanode): boolean;
+  /** What depends on the kind of datanodes. By default they are modelled. */
+  fleet: {
+    /** A leader reports that the datanode is decommissioned or in maintenance. */
+    onReleased(server: SimNamenodeServices, datanode: Datanode): void;
+    /** True if the datanode may never be able to leave. */
+    isTied(node: ListedDatanode): boolean;
+  };
+  /** Takes the datanode out of service for a while, if the others are enough for the replicas of every file. */
+  begin(node: ListedDatanode, way: WayOfLeaving): void;
+  endMaintenance(): void;
+  has(node: ListedDatanode): boolean;
+  /** The namenode reads the lists. */
   read(server: SimNamenodeServices): void;
+  /** Calls `onReleased` for what the namenode reports while it leads. */
   watch(member: SimMember, server: SimNamenodeServices): void;
+  /** Describes a datanode that the leader should have decommissioned by now; undefined when there is none. */
   unfinished(server: SimNamenodeServices): string | undefined;
 }
 
@@ -312,6 +358,7 @@ interface BlockCheckerView {
   ): void;
   deleting(node: SimDatanode, id: number, replica: SimReplica): void;
   isLastExpectedLocation(node: SimDatanode): boolean;
+  mayLose(node: SimDatanode): boolean;
   isTied(node: SimDatanode): boolean;
   isRightAt(block: ModelBlock, node: SimDatanode): boolean;
 }
@@ -400,6 +447,8 @@ export interface BugHooks {
   readonly connection?: (connection: RemoteStoreConnection) => RemoteStoreConnection;
   /** Changes the content of a copy of the store. */
   readonly copied?: (store: HashedMemoryStore) => HashedMemoryStore;
+  /** Between a datanode's store and its disks, with `starts`. It is called once for a run, and its result for each process. */
+  readonly volumeFiles?: () => (files: FileSystem) => FileSystem;
   /** A read returns the state id from when the call arrived, not from when it was carried out. */
   readonly stateIdOnArrival?: boolean;
   /** A member that lost its disk comes back with its old Raft id. */

@@ -4,6 +4,7 @@ import type { Logger } from '@rfs/base/log';
 import { type DatanodePlatform, type RunningDatanode, startDatanode } from '@rfs/datanode/node';
 import { SIM_SUPERUSER } from '../../clients/calls.js';
 import { type ClockFaults, drawInitialWallClockMs, type SimProcess } from '../../world/process.js';
+import type { ListedDatanode } from '../../world/types.js';
 import { SimDisk } from './disk.js';
 import { SimFileCalls, SimOpenFiles } from './file-calls.js';
 import type { SimSite } from './site.js';
@@ -24,25 +25,31 @@ interface Program {
 }
 
 /** A machine that runs the product's datanode. */
-export class DatanodeMachine {
+export class DatanodeMachine implements ListedDatanode {
   readonly host: SimHost;
+  readonly rack: string;
   readonly disks: SimDisk[];
   readonly log: Logger;
   /** Undefined until the first start has succeeded. */
   uuid: string | undefined;
   /** False until a fault of a disk gives the datanode a reason to exit. */
   mayExit = false;
+  /** True once a disk has failed, lost unsynced data or had a bit flipped. */
+  hasLosses = false;
+  hasFlippedBits = false;
+  /** How often the program has been started. */
+  starts = 0;
   private readonly site: SimSite;
   private readonly readConfig: () => Config;
   private readonly random: Random;
   private readonly clock: ClockFaults;
   private program: Program | undefined;
   private boots = 0;
-  private starts = 0;
 
-  constructor(site: SimSite, host: SimHost, readConfig: () => Config) {
+  constructor(site: SimSite, host: SimHost, rack: string, readConfig: () => Config) {
     this.site = site;
     this.host = host;
+    this.rack = rack;
     this.readConfig = readConfig;
     this.log = site.logOf(host.name);
     this.random = site.random.fork(host.name);
@@ -56,6 +63,35 @@ export class DatanodeMachine {
   /** True from the end of a start until the program begins to stop. */
   get isServing(): boolean {
     return this.program?.running !== undefined;
+  }
+
+  /** True while the program serves, none of its threads is paused, and all disks work normally. */
+  get isWell(): boolean {
+    return (
+      this.isServing &&
+      !this.program!.threads.some(({ isPaused }) => isPaused) &&
+      this.disks.every(({ condition }) => condition === 'good')
+    );
+  }
+
+  get ip(): string {
+    return this.host.ip;
+  }
+
+  get endpoint(): number {
+    return this.host.endpoint;
+  }
+
+  get id(): ListedDatanode['id'] {
+    return { hostName: this.host.name, datanodeUuid: this.uuid ?? '' };
+  }
+
+  /** The ids of the storages on the disks that have not failed. */
+  get storageIds(): string[] {
+    return this.disks.flatMap(({ condition, files, root }) => {
+      const version = condition === 'failed' ? undefined : files.get(`${root}/current/VERSION`);
+      return /storageID=(.*)/.exec(Buffer.from(version?.bytes ?? []).toString())?.[1] ?? [];
+    });
   }
 
   /** Switches the machine on and starts the program, unless it runs. */
@@ -159,7 +195,14 @@ export class DatanodeMachine {
   /** The program ends and the file systems are mounted again, as after their shutdown. The boot ID stays. */
   loseUnsynced(): void {
     this.kill();
+    this.hasLosses = true;
     for (const disk of this.disks) disk.loseUnsynced(this.random);
+  }
+
+  /** Stops the program, and replaces all disks. */
+  emptyDisks(): void {
+    for (const disk of this.disks) disk.condition = 'failed';
+    this.replaceFailedDisks();
   }
 
   /** Stops the program, and puts empty disks in the place of the failed ones. */

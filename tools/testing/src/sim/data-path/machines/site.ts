@@ -17,13 +17,18 @@ export class SimSite {
   readonly tcp: SimTcp;
   readonly random: Random;
   private readonly print: ((line: string) => void) | undefined;
+  private readonly step: () => boolean;
   private failure: InvariantViolation | undefined;
 
-  /** @param print gets the lines of all logs */
-  constructor(tcp: SimTcp, random: Random, print: ((line: string) => void) | undefined) {
+  /**
+   * @param step runs the next event, and returns false when there is none
+   * @param print gets the lines of all logs
+   */
+  constructor(tcp: SimTcp, random: Random, step: () => boolean, print: ((line: string) => void) | undefined) {
     this.scheduler = tcp.scheduler;
     this.tcp = tcp;
     this.random = random;
+    this.step = step;
     this.print = print;
   }
 
@@ -41,7 +46,7 @@ export class SimSite {
     let isOver = false;
     const step = (): void => {
       try {
-        isOver ||= this.failure !== undefined || isDone() || !this.scheduler.step();
+        isOver ||= this.failure !== undefined || isDone() || !this.step();
       } catch (error) {
         this.fail(error);
       }

@@ -1,7 +1,7 @@
 import type { OnReadOpts, Socket } from 'node:net';
 import { Duplex } from 'node:stream';
 import type { Random } from '@rfs/base/env';
-import type { ConnectOptions, ListeningPort, Network } from '@rfs/base/network';
+import type { AcceptedConnection, ConnectOptions, ListeningPort, Network } from '@rfs/base/network';
 import type { SimProcess } from '../../world/process.js';
 import { type SimHost, type SimTcp, TcpEnd } from './tcp.js';
 
@@ -41,7 +41,24 @@ export class SimThreadNetwork implements Network {
   }
 
   readonly listen: Network['listen'] = async ({ port }, accept) =>
-    this.listenForEnds(port, (end) => accept((onread) => this.open(end, { ...(onread && { onread }) }).pause()));
+    this.listenForEnds(port, (end) => accept(this.accepted(end)));
+
+  /** Makes this thread the owner of a connection that a port has accepted. */
+  accepted(end: TcpEnd): AcceptedConnection {
+    this.ends.add(end);
+    return (onread) => this.open(end, { ...(onread && { onread }) }).pause();
+  }
+
+  /** This network, with another way to open ports. */
+  with(listen: Network['listen']): Network {
+    const { atEndOfIteration } = this;
+    return {
+      listen,
+      atEndOfIteration,
+      connect: (options) => this.connect(options),
+      resolve: (name) => this.resolve(name),
+    };
+  }
 
   /** Opens a port. The kernel accepts connections also while the thread is paused. */
   listenForEnds(port: number, accept: (end: TcpEnd) => void): ListeningPort {

@@ -1,12 +1,12 @@
 import { pause } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import { internalBlockId } from '@rfs/protocol/erasure-coding';
-import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { internalBlocksOf, SIM_EC_POLICY } from '../model/model-block-groups.js';
-import { assertInvariant } from '../world/invariant.js';
-import type { DataPathClient } from './client.js';
+import { DatanodeInfoProto_AdminState, SafeModeActionProto } from '@rfs/protocol/messages';
+import { internalBlocksOf, SIM_EC_POLICY } from '../../model/model-block-groups.js';
+import { assertInvariant } from '../../world/invariant.js';
+import type { DataPathClient } from '../clients/client.js';
+import type { DataPathWorld } from '../world.js';
 import { commonPrefixBytes, type Ledger, type LedgerFile } from './ledger.js';
-import type { DataPathWorld } from './world.js';
 
 /** After the faults, every file must be closed and have its replicas within this time. */
 const SETTLE_MS = 300_000;
@@ -46,9 +46,17 @@ export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: D
     );
   for (const file of ledger.hasLosses ? [] : ledger.snapshotFiles)
     await repeat(
-      () => client.read(file, 0, file.bytes.length),
+      () => client.read(file, 0, file.bytes.length + 1),
       ({ message }) => `${file.path}: ${message}`,
     );
+  await repeat(
+    async () => {
+      const { leader } = world;
+      const unfinished = leader === undefined ? 'there is no leader' : world.cluster.leaving.unfinished(leader);
+      if (unfinished !== undefined) throw new Error(unfinished);
+    },
+    ({ message }) => message,
+  );
 }
 
 /** Throws unless each block has exactly its replicas, and each replica that the namenode offers has the right bytes. */
@@ -61,25 +69,36 @@ async function checkReplicas(
   const { blocks } = await dfs.blockLocations(file.path, 0, file.bytes.length);
   const replicasOf = ledger.scanDisks();
   for (const block of blocks) {
-    const { b, offset, locs, blockIndices } = block;
+    const { b, offset } = block;
+    const serving = [...block.locs.keys()].filter(
+      (at) => block.locs[at]!.adminState === DatanodeInfoProto_AdminState.NORMAL,
+    );
+    const [locs, blockIndices] = [
+      serving.map((at) => block.locs[at]!),
+      serving.map((at) => block.blockIndices?.[at] ?? 0),
+    ];
     const lengthBytes = b.numBytes ?? 0;
     const internalBlocks = file.isStriped ? internalBlocksOf(b.blockId, lengthBytes) : [];
     const wanted = file.isStriped ? internalBlocks.length : ledger.inodeOf(file).replication;
     const holders = new Set(internalBlocks.flatMap(({ id }) => replicasOf(id)).map(({ machine }) => machine));
     // A group without an internal block to spare keeps its corrupt ones, and needs another datanode (deletions.md).
-    const lacksTarget = holders.size === world.datanodes.length && locs.length === wanted - SIM_EC_POLICY.parityUnits;
+    const lacksTarget =
+      world.datanodes.every((each) => holders.has(each) || world.cluster.leaving.has(each)) &&
+      locs.length === wanted - SIM_EC_POLICY.parityUnits;
     if (file.isStriped ? new Set(blockIndices).size < wanted && !lacksTarget : locs.length !== wanted)
       throw new Error(`block ${b.blockId} has ${locs.length} replicas instead of ${wanted}`);
     const { kind = 'consistent' } = file.isStriped ? await dfs.checkParity(block, SIM_EC_POLICY) : {};
     assertInvariant(kind !== 'mismatch', 'parity', () => `the internal blocks of ${b.blockId} contradict each other`);
     for (const [at, { id }] of locs.entries()) {
       const replicas = replicasOf(
-        file.isStriped ? internalBlockId(b.blockId as BlockId, blockIndices![at]!) : b.blockId,
+        file.isStriped ? internalBlockId(b.blockId as BlockId, blockIndices[at]!) : b.blockId,
       );
-      const isRight = ({ machine, stamp, data, isTorn }: (typeof replicas)[number]): boolean => {
+      const isRight = ({ machine, stamp, data, isTorn, isUnreadable }: (typeof replicas)[number]): boolean => {
         if (machine.uuid !== id.datanodeUuid || stamp !== b.generationStamp) return false;
         // Without a reboot, only a reader or the block scanner finds a replica that has lost bytes.
-        if (file.isStriped || (isTorn && world.plan.faults.includes('lose unsynced bytes'))) return true;
+        if (isTorn && world.cluster.plan.faults.has('lose unsynced bytes')) return true;
+        if (isUnreadable) return false;
+        if (file.isStriped) return true;
         return (
           data.bytes.length === lengthBytes &&
           commonPrefixBytes(data.bytes, file.bytes.subarray(offset)) === lengthBytes

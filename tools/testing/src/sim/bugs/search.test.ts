@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type BugSearchResult, searchForBug } from './bug-search.js';
+import { type BugSearchResult, searchForBug } from './search.js';
 
 /** Only odd seeds fit. The lists name the seeds that fail with and without the bug. */
 function search(planted: readonly number[], unplanted: readonly number[]): Promise<BugSearchResult> {

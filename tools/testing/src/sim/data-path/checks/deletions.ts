@@ -1,8 +1,8 @@
 import { isFailure } from '@rfs/base/failure';
 import type { BlockId } from '@rfs/base/ids';
 import { BlockCommandProto_Action as Action } from '@rfs/protocol/messages';
-import { InvariantViolation } from '../world/invariant.js';
-import type { SimNamenodeServices } from '../world/types.js';
+import { InvariantViolation } from '../../world/invariant.js';
+import type { SimNamenodeServices } from '../../world/types.js';
 
 /**
  * Checks the deletions in a namenode's heartbeat responses: a good replica may go only if the block keeps its replication.

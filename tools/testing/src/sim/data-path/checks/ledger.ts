@@ -1,11 +1,10 @@
 import { posix } from 'node:path';
-import { type BlockId, idToText } from '@rfs/base/ids';
-import { internalBlocksOf, SIM_EC_POLICY, STRIPE_BYTES } from '../model/model-block-groups.js';
-import type { ModelBlock, ModelInode } from '../model/model-files.js';
-import { assertInvariant } from '../world/invariant.js';
-import type { DatanodeMachine } from './machines/datanode.js';
-import type { SimDisk, SimInode } from './machines/disk.js';
-import type { DataPathWorld } from './world.js';
+import { internalBlocksOf, SIM_EC_POLICY, STRIPE_BYTES } from '../../model/model-block-groups.js';
+import type { ModelBlock, ModelInode } from '../../model/model-files.js';
+import { assertInvariant } from '../../world/invariant.js';
+import type { DatanodeMachine } from '../machines/datanode.js';
+import type { DataPathWorld } from '../world.js';
+import { CHECKSUM_BYTES, type DiskReplica, META_HEADER_BYTES, scanDisks } from './disk-replicas.js';
 
 /** The directory of all files. */
 export const DIRECTORY = '/d';
@@ -31,6 +30,9 @@ export class LedgerFile {
   readonly formerVersions: Uint8Array[] = [];
   /** The lowest replication that a client has asked for. */
   lowestReplication = Number.POSITIVE_INFINITY;
+  /** How many requests to take the lease are under way, and when the last one has ended. */
+  leaseRequests = 0;
+  leaseRequestedMs = Number.NEGATIVE_INFINITY;
   /** The client that changes the file. */
   owner: { readonly isAlive: boolean } | undefined;
 
@@ -46,22 +48,6 @@ export class LedgerFile {
   }
 }
 
-/** The files of a replica in `rbw` or `finalized`. */
-export interface DiskReplica {
-  readonly machine: DatanodeMachine;
-  readonly disk: SimDisk;
-  readonly stamp: number;
-  readonly data: SimInode;
-  readonly meta: SimInode;
-  readonly isFinalized: boolean;
-  /** One of the files has lost unsynced data at some time. */
-  readonly isTorn: boolean;
-}
-
-export const META_HEADER_BYTES = 7;
-const CHECKSUM_BYTES = 4;
-const META_FILE = /\/(?:rbw|finalized)\/(?:.*\/)?blk_(-?\d+)_(\d+)\.meta$/;
-
 /** The files of all clients. It compares their promises with the disks, and withdraws those that a fault has voided. */
 export class Ledger {
   readonly files: LedgerFile[] = [];
@@ -69,8 +55,11 @@ export class Ledger {
   readonly snapshotFiles: LedgerFile[] = [];
   /** Is called with the datanodes of each pipeline that has acknowledged an hflush. */
   onFlush: ((pipeline: readonly DatanodeMachine[]) => void) | undefined;
-  /** True once a disk has failed or lost unsynced data. */
+  /** The unfinalized replicas that former writers have left. They count for nothing. */
+  readonly forgeries: { isIn(replica: DiskReplica): boolean }[] = [];
+  /** True once a disk has failed, lost unsynced data or had a bit flipped. */
   hasLosses = false;
+  private readonly distrusted = new Set<string>();
   private readonly world: DataPathWorld;
 
   constructor(world: DataPathWorld) {
@@ -83,6 +72,16 @@ export class Ledger {
     if (this.files.includes(file)) this.files.splice(this.files.indexOf(file), 1);
   }
 
+  /** Readers of the file, also in snapshots, may get any bytes from now on. */
+  distrust(file: LedgerFile): void {
+    this.forget(file);
+    this.distrusted.add(posix.basename(file.path));
+  }
+
+  isTrusted({ path }: LedgerFile): boolean {
+    return !this.distrusted.has(posix.basename(path));
+  }
+
   /** The file in the namespace, as the log has it now. */
   inodeOf({ path }: LedgerFile): ModelInode {
     return this.world.cluster.history.root.children!.get(DIRECTORY.slice(1))!.children!.get(posix.basename(path))!;
@@ -90,30 +89,8 @@ export class Ledger {
 
   /** Reads all disks. The result finds the replicas of a block, whatever their generation stamps. */
   scanDisks(): (id: number) => DiskReplica[] {
-    const byId = new Map<string, DiskReplica[]>();
-    for (const machine of this.world.datanodes) {
-      for (const disk of machine.disks) {
-        for (const [path, meta] of disk.files) {
-          const [, id, stamp] = META_FILE.exec(path) ?? [];
-          // Between two renames, the data file is in the other directory.
-          const data = id && (disk.files.get(path.replace(/_\d+\.meta$/, '')) ?? dataFileOf(disk, id));
-          if (data)
-            byId.set(id, [
-              ...(byId.get(id) ?? []),
-              {
-                machine,
-                disk,
-                stamp: Number(stamp),
-                data,
-                meta,
-                isFinalized: path.includes('/finalized/'),
-                isTorn: data.isTorn || meta.isTorn,
-              },
-            ]);
-        }
-      }
-    }
-    return (id) => byId.get(idToText(id as BlockId)) ?? [];
+    const replicasOf = scanDisks(this.world.datanodes);
+    return (id) => replicasOf(id).filter((replica) => !this.forgeries.some((each) => each.isIn(replica)));
   }
 
   /** The promises, and a line for each block with its replicas on the disks. */
@@ -125,13 +102,14 @@ export class Ledger {
       const ids = isStriped ? internalBlocksOf(id, STRIPE_BYTES).map((each) => each.id) : [id];
       const replicas = ids
         .flatMap(replicasOf)
-        .map(({ machine, stamp, data, isFinalized, isTorn }) =>
+        .map(({ machine, stamp, data, isFinalized, isTorn, isUnreadable }) =>
           [
             machine.host.name,
             stamp,
             `${data.bytes.length} bytes`,
             isFinalized ? 'finalized' : 'rbw',
             isTorn ? 'torn' : '',
+            isUnreadable ? 'unreadable' : '',
           ].join(' '),
         );
       return `${id}_${stamp} is ${state} with ${lengthBytes} bytes: ${replicas.join(', ')}`;
@@ -149,7 +127,7 @@ export class Ledger {
     const wanted = file.bytes.subarray((blocks.length - 1) * blockSizeBytes);
     for (const replica of last?.state === 'open' ? this.scanDisks()(last.id) : []) {
       const { machine, disk, stamp, data } = replica;
-      if (stamp !== last!.stamp || replica.isTorn) continue;
+      if (stamp !== last!.stamp || replica.isTorn || replica.isUnreadable) continue;
       if (!pipeline.includes(machine)) continue;
       const holds = isSynced
         ? this.hasSynced(replica, wanted) && disk.hasDurableName(data)
@@ -179,9 +157,7 @@ export class Ledger {
       for (const [at, block] of blocks.slice(0, Math.ceil(file.syncedBytes / blockSizeBytes)).entries()) {
         const synced = file.bytes.subarray(at * blockSizeBytes, Math.min(file.syncedBytes, (at + 1) * blockSizeBytes));
         const replicas = replicasOf(block.id);
-        for (const replica of replicas.filter(
-          ({ stamp, disk }) => stamp === block.stamp && disk.condition !== 'failed',
-        )) {
+        for (const replica of replicas.filter(({ stamp, isUnreadable }) => stamp === block.stamp && !isUnreadable)) {
           // The meta file of a copy is renamed first. Until its data follows, the old replica counts.
           if (replicas.some((other) => other !== replica && other.data === replica.data)) continue;
           const holds =
@@ -207,6 +183,31 @@ export class Ledger {
       );
   }
 
+  /** `close` has returned. Each datanode that has ended a synced block must have synced it, with its name. */
+  closed(file: LedgerFile, firstBlock: number, syncsBlocks: boolean): void {
+    const { blocks } = this.inodeOf(file);
+    file.flushedBytes = file.bytes.length;
+    if (file.syncsBlocks) file.syncedBytes = file.bytes.length;
+    const replicasOf = this.scanDisks();
+    for (const { id, stamp, lengthBytes } of syncsBlocks ? blocks.slice(firstBlock) : []) {
+      const ids = file.isStriped ? internalBlocksOf(id, lengthBytes).map((each) => each.id) : [id];
+      for (const replica of ids.flatMap(replicasOf)) {
+        const { machine, disk, data, meta, isFinalized, isTorn, isUnreadable } = replica;
+        if (replica.stamp !== stamp || !isFinalized || isTorn || isUnreadable) continue;
+        assertInvariant(
+          this.hasSynced(replica, data.bytes) && disk.hasDurableName(data) && disk.hasDurableName(meta),
+          'close',
+          () => `${machine.host.name} has not synced its replica of ${id} (${file.path})${this.describe(file)}`,
+        );
+      }
+    }
+    this.settled(
+      file,
+      blocks.reduce((sum, { lengthBytes }) => sum + lengthBytes, 0),
+    );
+    this.excuseLosses([file]);
+  }
+
   /** The file is closed with this length. */
   settled(file: LedgerFile, lengthBytes: number): void {
     const { path, flushedBytes, bytes } = file;
@@ -221,7 +222,7 @@ export class Ledger {
     file.isSettled = true;
   }
 
-  /** Call it after disks have failed or lost unsynced bytes. */
+  /** Call it after disks have failed, lost unsynced bytes or had bits flipped. */
   recordLoss(): void {
     this.hasLosses = true;
     this.excuseLosses(this.files);
@@ -233,10 +234,11 @@ export class Ledger {
    */
   excuseLosses(files: readonly LedgerFile[]): void {
     if (!this.hasLosses) return;
-    const disks = this.world.datanodes.flatMap((machine) => machine.disks);
     const replicasOf = this.scanDisks();
-    const isReadable = ({ disk }: DiskReplica): boolean => disk.condition !== 'failed';
-    const hasFailedDisk = disks.some(({ condition }) => condition === 'failed');
+    const isReadable = ({ isUnreadable }: DiskReplica): boolean => !isUnreadable;
+    const hasUnreadable = this.world.datanodes.some(
+      ({ disks, hasFlippedBits }) => hasFlippedBits || disks.some(({ condition }) => condition === 'failed'),
+    );
     for (const file of files) {
       if (file.isStriped) {
         this.excuseLostGroups(file, replicasOf);
@@ -245,7 +247,7 @@ export class Ledger {
       this.excuseUnnoticedLosses(file, replicasOf);
       const unaffected = this.prefixOn(file, replicasOf, (each) => isReadable(each) && !each.isTorn);
       const readable =
-        hasFailedDisk || file.mayBeDamaged ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
+        hasUnreadable || file.mayBeDamaged ? this.prefixOn(file, replicasOf, isReadable) : file.bytes.length;
       const safe = Math.min(readable, Math.max(unaffected, file.syncedBytes));
       file.promiseAtMost(safe);
       // A lease recovery closes the file if only the end of its last block is lost. It never removes a block that had data.
@@ -261,9 +263,9 @@ export class Ledger {
     if (dead.length === 0) return;
     const replicasOf = this.scanDisks();
     for (const file of files.filter(({ isSettled, isStriped }) => !isSettled && !isStriped)) {
-      const counts = ({ machine, disk, isTorn }: DiskReplica, { state }: ModelBlock): boolean =>
+      const counts = ({ machine, isUnreadable, isTorn }: DiskReplica, { state }: ModelBlock): boolean =>
         state === 'complete' ||
-        (!dead.includes(machine) && disk.condition !== 'failed' && (!isTorn || file.syncedBytes === file.flushedBytes));
+        (!dead.includes(machine) && !isUnreadable && (!isTorn || file.syncedBytes === file.flushedBytes));
       this.checkFlushedBytes([file], replicasOf);
       file.promiseAtMost(this.prefixOn(file, replicasOf, counts));
     }
@@ -272,7 +274,7 @@ export class Ledger {
   /** A namenode that does not know of a loss yet may keep only the lost replicas, and delete the others as excess. */
   private excuseUnnoticedLosses(file: LedgerFile, replicasOf: (id: number) => DiskReplica[]): void {
     const { blocks, blockSizeBytes } = this.inodeOf(file);
-    const isLost = ({ isTorn, disk }: DiskReplica): boolean => isTorn || disk.condition === 'failed';
+    const isLost = ({ isTorn, isUnreadable }: DiskReplica): boolean => isTorn || isUnreadable;
     const at = blocks.findIndex(
       ({ id, state }) => state === 'complete' && replicasOf(id).filter(isLost).length >= file.lowestReplication,
     );
@@ -287,7 +289,7 @@ export class Ledger {
     let offset = 0;
     for (const { id, stamp, state, lengthBytes } of this.inodeOf(file).blocks) {
       const isIntact = (replica: DiskReplica): boolean =>
-        replica.stamp >= stamp && replica.disk.condition !== 'failed' && !replica.isTorn;
+        replica.stamp >= stamp && !replica.isUnreadable && !replica.isTorn;
       const isOpen = state === 'open' || state === 'recovering';
       const internalBlocks = internalBlocksOf(id, isOpen ? STRIPE_BYTES : lengthBytes);
       const lost = internalBlocks.filter((each) => !replicasOf(each.id).some(isIntact));
@@ -330,10 +332,6 @@ export class Ledger {
     }
     return prefixBytes;
   }
-}
-
-function dataFileOf({ files }: SimDisk, id: string): SimInode | undefined {
-  return [...files].find(([path]) => path.endsWith(`/blk_${id}`) && /\/(?:rbw|finalized)\//.test(path))?.[1];
 }
 
 export function commonPrefixBytes(a: Uint8Array, b: Uint8Array): number {

@@ -1,5 +1,5 @@
 import type { LoadHook } from 'node:module';
-import { withPlantedBugs } from './planted-bugs.js';
+import { withPlantedBugs } from './source-patches.js';
 
 /** Plants the bugs while modules are loaded, so the product has no switches for them. */
 /** @public Node.js calls this hook. */

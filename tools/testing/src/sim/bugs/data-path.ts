@@ -1,27 +1,31 @@
-import type { DataPathPlan } from '../plan.js';
+import type { DataPathPlan } from '../data-path/plan.js';
+import type { FaultKind } from '../faults/kinds.js';
+import type { WorldTest } from './needs.js';
+import type { PlantedBug } from './planted-bug.js';
 
-/** An expression in a module's build output, and the one that takes its place. */
-export interface SourcePatch {
-  /** The path from the root of the repository. */
-  readonly module: string;
-  /** The text directly before the expression, if that is needed to make it unique. */
-  readonly after?: string;
-  readonly right: string;
-  readonly wrong: string;
-}
-
-interface DataPathBug {
-  readonly patches: readonly SourcePatch[];
-  /** To save time, the search skips the seeds for which this is false. It cannot change what a seed draws. */
-  readonly needs?: (plan: DataPathPlan) => boolean;
-}
-
-const losesFlushedBytes = ({ faults, steps }: DataPathPlan): boolean =>
-  steps.includes('hflush') && (faults.includes('power cut') || faults.includes('lose unsynced bytes'));
-const remounts = (plan: DataPathPlan): boolean =>
-  losesFlushedBytes(plan) && plan.faults.includes('lose unsynced bytes');
-const recoversDuringOutages = (plan: DataPathPlan): boolean =>
-  losesFlushedBytes(plan) && plan.aims === 'flush' && plan.recoversEagerly && plan.outageMs >= 3000;
+const real =
+  (test: (plan: DataPathPlan) => boolean): WorldTest =>
+  ({ dataPath }) =>
+    test(dataPath!);
+const scenario = (name: DataPathPlan['scenario']): WorldTest => real((plan) => plan.scenario === name);
+/** These faults are at least a tenth of all. */
+const frequent =
+  (...kinds: FaultKind[]): WorldTest =>
+  ({ faults }) => {
+    const weightOf = (some: Iterable<FaultKind>): number =>
+      [...some].reduce((sum, kind) => sum + (faults.get(kind)?.weight ?? 0), 0);
+    return 10 * weightOf(kinds) >= weightOf(faults.keys());
+  };
+const manyVictims = real(({ victims }) => victims > 2);
+const flushes = real(({ steps }) => steps.includes('hflush'));
+const losesUnsynced = frequent('power failure of a datanode', 'lose unsynced bytes');
+const losesFlushedBytes = [flushes, losesUnsynced, manyVictims];
+const remounts = [flushes, frequent('lose unsynced bytes'), manyVictims];
+const recoversDuringOutages: WorldTest[] = [
+  ...losesFlushedBytes,
+  real(({ aims, recoversEagerly }) => aims === 'flush' && recoversEagerly),
+  ({ outageMs }) => outageMs >= 3000,
+];
 
 const RECEIVER = 'datanode/dist/transfer/receiving/block-receiver.js';
 const RESPONDER = 'datanode/dist/transfer/receiving/packet-responder.js';
@@ -32,8 +36,7 @@ const WRITER = 'datanode/dist/store/writing/replica-writer.js';
 const RECOVERY = 'datanode/dist/recovery/block-recovery.js';
 const STORE_RECOVERY = 'datanode/dist/store/writing/block-recovery.js';
 
-/** Bugs in the product's data path, by name. Ordinary seeds must find each. */
-export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
+const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'>>>> = {
   'a packet is acknowledged before it is written': {
     patches: [
       { module: RESPONDER, right: 'entry.endBytes > lengthBytes', wrong: 'false' },
@@ -79,7 +82,7 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
     patches: [{ module: RECOVERY, after: 'if (', right: 'absent > 0', wrong: 'false' }],
   },
   'a recovery does not wait for a datanode that the namenode has forgotten in a restart': {
-    needs: (plan) => recoversDuringOutages(plan) && plan.faults.includes('power cut'),
+    needs: [...recoversDuringOutages, frequent('power failure of a datanode')],
     patches: [{ module: RECOVERY, right: 'failed + rfsUnregistered', wrong: 'failed' }],
   },
   'a reader gets the length of any restarted replica': {
@@ -115,8 +118,7 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
     ],
   },
   'a recovery keeps a torn replica': {
-    needs: ({ faults, syncsOnClose, aims }) =>
-      !syncsOnClose && aims === 'directory' && (faults.includes('power cut') || faults.includes('lose unsynced bytes')),
+    needs: [losesUnsynced, real(({ syncsOnClose, aims }) => !syncsOnClose && aims === 'directory')],
     patches: [{ module: RECOVERY, right: 'info.intactBytes ?? info.lengthBytes', wrong: 'info.lengthBytes' }],
   },
   'a recovered replica is not synced': {
@@ -129,38 +131,40 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
     ],
   },
   'an idle writer gets no restart ack at a graceful stop': {
-    needs: ({ scenario }) => scenario === 'rolling restart',
+    needs: [scenario('rolling restart')],
     patches: [{ module: RECEIVER, right: 'this.hasAckedPacket && !isCertain', wrong: '!isCertain' }],
   },
   'a silent datanode is dropped for a heartbeat': {
-    needs: ({ scenario }) => scenario === 'short pauses',
+    needs: [scenario('short pauses')],
     patches: [
       { module: DOWNSTREAM, right: 'ack.seqno !== HEARTBEAT_SEQNO', wrong: 'true' },
       { module: DOWNSTREAM, right: 'packet.seqno !== HEARTBEAT_SEQNO', wrong: 'true' },
     ],
   },
   'no heartbeat acks are sent': {
-    needs: ({ scenario }) => scenario === 'stalled disks',
+    needs: [scenario('stalled disks')],
     patches: [{ module: HEARTBEATS, right: 'this.waitedMs > 0', wrong: 'false' }],
   },
   'each datanode sends heartbeat acks': {
-    needs: ({ scenario }) => scenario === 'stalled disks',
+    needs: [scenario('stalled disks')],
     patches: [{ module: HEARTBEATS, right: 'request.pipelineSize === request.targets.length + 1', wrong: 'true' }],
   },
   'a datanode that is cut off from the namenodes keeps its writer waiting': {
-    needs: (plan) =>
-      plan.scenario === 'silent datanode' &&
-      plan.silence === 'cut a datanode off the namenodes' &&
-      plan.hasBlockTokens &&
-      plan.socketTimeoutMs === 60_000,
+    needs: [
+      scenario('silent datanode'),
+      real(
+        (plan) =>
+          plan.silence === 'cut a datanode off the namenodes' && plan.hasBlockTokens && plan.socketTimeoutMs === 60_000,
+      ),
+    ],
     patches: [{ module: FINAL_CHECK, right: '!this.options.mayLeave', wrong: 'true' }],
   },
   'an outage of the namenodes breaks a pipeline': {
-    needs: ({ scenario }) => scenario === 'paused namenodes',
+    needs: [scenario('paused namenodes')],
     patches: [{ module: FINAL_CHECK, right: 'this.postponedMs < MAX_POSTPONED_MS', wrong: 'false' }],
   },
   'a deletion is sent without the last check of redundancy': {
-    needs: ({ jobs, thinkMs }) => thinkMs < 1000 && jobs.filter((job) => job === 'replicate').length > 1,
+    needs: [real(({ jobs, thinkMs }) => thinkMs < 1000 && jobs.filter((job) => job === 'replicate').length > 1)],
     patches: [
       {
         module: 'namenode/dist/blocks/deletion/replica-deleter.js',
@@ -172,19 +176,10 @@ export const DATA_PATH_BUGS: Readonly<Record<string, DataPathBug>> = {
   },
 };
 
-/** The global variable that names the active bug. */
-export const ACTIVE_BUG = 'rfsPlantedBug';
-
-/** Rewrites a module so that each of its bugs takes effect while it is the active one. Throws if a patch does not fit. */
-export function withPlantedBugs(url: string, source: string): string {
-  let patched = source;
-  for (const [name, { patches }] of Object.entries(DATA_PATH_BUGS)) {
-    for (const { module, after = '', right, wrong } of patches.filter(({ module }) => url.endsWith(`/${module}`))) {
-      const parts = patched.split(after + right);
-      if (parts.length !== 2)
-        throw new Error(`${module} has "${after}${right}" ${parts.length - 1} times. Adapt the planted bug "${name}"`);
-      patched = parts.join(`${after}(globalThis.${ACTIVE_BUG} === ${JSON.stringify(name)} ? (${wrong}) : (${right}))`);
-    }
-  }
-  return patched;
-}
+/** Bugs that only real datanodes and clients meet. */
+export const DATA_PATH_BUGS: readonly PlantedBug[] = Object.entries(BUGS).map(([name, bug]) => ({
+  name,
+  variant: { real: true },
+  needs: [],
+  ...bug,
+}));

@@ -1,0 +1,3 @@
+import { definePlantedBugTests } from './planted-bugs.suite.js';
+
+definePlantedBugTests(({ variant }) => variant?.starts !== undefined, 5);

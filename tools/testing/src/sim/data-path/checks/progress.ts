@@ -1,0 +1,99 @@
+import { requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
+import { SIM_EC_POLICY } from '../../model/model-block-groups.js';
+import { NO_LINK_FAULTS } from '../../world/network.js';
+import type { SimProcess } from '../../world/process.js';
+import type { DatanodeMachine } from '../machines/datanode.js';
+import type { DataPathWorld } from '../world.js';
+import type { Ledger, LedgerFile } from './ledger.js';
+
+/** A client's retries outlast this much trouble of the namenodes. */
+const TOLERATED_OUTAGE_MS = 20_000;
+
+/** Says whether the faults since the beginning of an operation were within the guarantees, so that it must succeed. */
+export interface FaultWindow {
+  /** True if no datanode and no namenode has had any trouble. */
+  isCalm(): boolean;
+  /** True if a writer of the file must not have failed. */
+  protectsWriter(): boolean;
+  describe(): string;
+}
+
+/** Records when each part of the cluster has last been in trouble. */
+export class ProgressChecker {
+  private readonly world: DataPathWorld;
+  private readonly ledger: Ledger;
+  /** The endpoints of all machines. */
+  private readonly endpoints: () => readonly number[];
+  private readonly troubledMs = new Map<DatanodeMachine | SimProcess | 'namenodes' | 'safe mode', number>();
+  /** The total time for which the namenodes have been in trouble. */
+  private outageMs = 0;
+  private observedMs = 0;
+
+  constructor(world: DataPathWorld, ledger: Ledger, endpoints: () => readonly number[]) {
+    this.world = world;
+    this.ledger = ledger;
+    this.endpoints = endpoints;
+  }
+
+  /** Looks at the cluster. Call it after each fault has begun, and regularly while faults last. */
+  observe(): void {
+    const { world } = this;
+    const { network, members, history, scheduler } = world.cluster;
+    const isDegraded = network.linkFaults.lossOneIn !== NO_LINK_FAULTS.lossOneIn;
+    const isCutOff = (endpoint: number): boolean =>
+      isDegraded ||
+      (network.hasCuts &&
+        this.endpoints().some((other) => network.isCut(endpoint, other) || network.isCut(other, endpoint)));
+    for (const machine of world.datanodes) {
+      const isAvailable = machine.isWell && world.isInService(machine) && !world.cluster.leaving.has(machine);
+      if (!isAvailable || isCutOff(machine.endpoint)) this.recordTrouble(machine);
+    }
+    if (history.isSafe) this.recordTrouble('safe mode');
+    if (world.leader === undefined || members.some(({ isWell, endpoint }) => !isWell || isCutOff(endpoint))) {
+      this.recordTrouble('namenodes');
+      this.outageMs += scheduler.nowMs - this.observedMs;
+    }
+    this.observedMs = scheduler.nowMs;
+  }
+
+  /** Records trouble that `observe` cannot see. A process is that of a client. */
+  recordTrouble(part: DatanodeMachine | SimProcess | 'namenodes' | 'safe mode'): void {
+    this.troubledMs.set(part, this.world.site.scheduler.nowMs);
+  }
+
+  /** Begins a window for what `client` does with the file from now on. */
+  watch(file: LedgerFile, client: SimProcess): FaultWindow {
+    const { datanodes, plan } = this.world;
+    this.observe();
+    const [beganMs, earlierOutageMs] = [this.observedMs, this.outageMs];
+    const wasTroubled = (part: Parameters<ProgressChecker['recordTrouble']>[0]): boolean =>
+      (this.troubledMs.get(part) ?? -1) >= beganMs;
+    const { replication, blocks } = this.ledger.inodeOf(file);
+    const [width, needed] = file.isStriped
+      ? [requiredDatanodeCount(SIM_EC_POLICY), SIM_EC_POLICY.dataUnits]
+      : [replication, 1];
+    const last = file.isStriped ? undefined : blocks.at(-1);
+    const intact =
+      last &&
+      this.ledger
+        .scanDisks()(last.id)
+        .filter((each) => each.stamp >= last.stamp && !each.isTorn && !each.isUnreadable);
+    const lacking = Math.max(0, width - (intact?.length ?? width));
+    const replaces = !file.isStriped && plan.replacesDatanodes !== 'NEVER' && !plan.isBestEffort;
+    const sick = (): DatanodeMachine[] => datanodes.filter(wasTroubled);
+    return {
+      isCalm: () => sick().length + lacking === 0 && !wasTroubled('namenodes'),
+      protectsWriter: () => {
+        this.observe();
+        if (file.leaseRequests > 0 || file.leaseRequestedMs >= beganMs) return false;
+        if (wasTroubled(client) || wasTroubled('safe mode') || this.outageMs - earlierOutageMs > TOLERATED_OUTAGE_MS)
+          return false;
+        // With block tokens, an outage of the namenodes may cost a pipeline one datanode (former-writers.md).
+        const lost = sick().length + Number(plan.hasBlockTokens && wasTroubled('namenodes'));
+        return lost + lacking <= width - needed && datanodes.length - lost >= (replaces ? width : needed);
+      },
+      describe: () =>
+        `since ${Math.round(beganMs)} ms, the namenodes had trouble for ${Math.round(this.outageMs - earlierOutageMs)} ms, and these datanodes: ${sick().map(({ host }) => host.name)}`,
+    };
+  }
+}

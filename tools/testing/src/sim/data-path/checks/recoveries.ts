@@ -1,0 +1,22 @@
+import { InvariantViolation } from '../../world/invariant.js';
+import type { SimNamenodeServices } from '../../world/types.js';
+import type { DiskReplica } from './disk-replicas.js';
+
+/** Checks that a block recovery keeps a torn replica only if its intact prefix lacks bytes that the namenode has recorded. */
+export function checkRecoveriesOf(
+  { services: { blockChanges } }: SimNamenodeServices,
+  replicasOf: (id: number) => DiskReplica[],
+  fail: (error: unknown) => void,
+): void {
+  const commit = blockChanges.commitBlockSynchronization.bind(blockChanges);
+  blockChanges.commitBlockSynchronization = (request, sink) => {
+    const { blockId, numBytes = 0 } = request.block;
+    for (const replica of replicasOf(blockId)) {
+      if (replica.stamp !== request.newGenStamp || !replica.isFinalized || replica.machine.hasFlippedBits) continue;
+      const damagedAt = replica.firstDamagedOffset();
+      if (damagedAt >= Math.max(1, numBytes))
+        fail(new InvariantViolation('recovery', `${replica.machine.host.name} keeps ${blockId}, torn at ${damagedAt}`));
+    }
+    commit(request, sink);
+  };
+}

@@ -1,2 +1,0 @@
-export type { SimOptions, SimReport } from './options.js';
-export { runClusterSimulation, SIM_EVENTS } from './simulate.js';
