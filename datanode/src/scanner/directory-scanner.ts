@@ -147,12 +147,16 @@ export class DirectoryScanner {
         await volume.trash.measure(batch, this.filesFor(volume)).catch((error) => this.skip(volume, [], error));
       }
       const replicas = await this.replicasIn(volume);
+      const parents = new Set(await this.filesFor(volume).list(volume.directories.finalized));
       for (let subdir = from; subdir < end && !this.mustEnd(volume); subdir++) {
         const ids = replicas[subdir]!;
         const known = Array.from({ length: ids.offset / 8 }, (_, at) => ids.view.getFloat64(8 * at) as BlockId);
+        const names = subdirPath(subdir).split('/') as [string, string];
+        // PERF: a young volume has few of the directories.
+        if (known.length === 0 && !parents.has(names[0])) continue;
         await this.scanDirectory(volume, subdir, known).catch((error) => this.skip(volume, known, error));
         if (cursor === undefined || this.mustEnd(volume)) continue;
-        [cursor.directory, cursor.subdirectory] = subdirPath(subdir).split('/') as [string, string];
+        [cursor.directory, cursor.subdirectory] = names;
         await cursor.saveIfDue();
       }
       return !this.mustEnd(volume);

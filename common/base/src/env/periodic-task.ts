@@ -114,7 +114,9 @@ class Run implements PeriodicRun {
   /** True if another run was requested during this one. */
   isRepeated = false;
   private readonly end: (error?: Error | null) => void;
-  private readonly controller = new AbortController();
+  /** PERF: most work never asks for the signal, which is expensive to create and to abort. */
+  private controller: AbortController | undefined;
+  private isAborted = false;
   private isDeferred = false;
 
   constructor(end: Run['end']) {
@@ -122,6 +124,8 @@ class Run implements PeriodicRun {
   }
 
   get signal(): AbortSignal {
+    this.controller ??= new AbortController();
+    if (this.isAborted) this.controller.abort();
     return this.controller.signal;
   }
 
@@ -131,7 +135,8 @@ class Run implements PeriodicRun {
   }
 
   abort(): void {
-    this.controller.abort();
+    this.isAborted = true;
+    this.controller?.abort();
   }
 
   execute(work: PeriodicWork): Promise<void> | undefined {

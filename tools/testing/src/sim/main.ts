@@ -25,7 +25,7 @@ async function simulate(command: SimCommand): Promise<boolean> {
   };
   return runSeeds(selectSeeds(command), {
     run,
-    commandOf: (seed) => commandOf({ ...options, seed }),
+    commandOf: (seed) => `${commandOf({ ...options, seed })} --log`,
     print,
     monotonicMs: () => systemClock.monotonicMs(),
   });
@@ -70,6 +70,8 @@ function lineOf(
 }
 
 const command = parseCommandLine(process.argv.slice(2));
+// PERF: faults cause thousands of errors. With --log, an unexpected one has its stack.
+if (!command.log) Error.stackTraceLimit = 0;
 if (command.help) print(HELP);
 else if (!(await (command.bug === undefined ? simulate(command) : findBugs(command.bug, command))))
   process.exitCode = 1;

@@ -148,7 +148,7 @@ export class TcpEnd {
     const count = Math.min(bytes.length, this.tcp.bufferBytes - this.unreadBytes);
     this.isWriterWaiting = count < bytes.length;
     this.unreadBytes += count;
-    if (count > 0) this.send(Uint8Array.prototype.slice.call(bytes, 0, count));
+    if (count > 0) this.send(Buffer.from(bytes.subarray(0, count)));
     return count;
   }
 
