@@ -16,7 +16,9 @@ import type { TrashBatch } from './trash.js';
 export async function restoreReplicasFromTrash(store: ReplicaStore): Promise<number> {
   let restored = 0;
   const found = store.volumes.flatMap((volume) => volume.trash.batches.map((batch) => ({ batch, volume })).reverse());
-  for (const { batch, volume } of found) {
+  // As at startup, the best finalized replica is in place before an unfinalized one is compared with it.
+  const passes = [true, false].flatMap((isFinalized) => found.map((each) => ({ ...each, isFinalized })));
+  for (const { batch, volume, isFinalized } of passes) {
     if (volume.failure !== null) continue;
     const skip = (error: Error): null => {
       store.diskError(volume, error);
@@ -25,6 +27,7 @@ export async function restoreReplicasFromTrash(store: ReplicaStore): Promise<num
       return null;
     };
     for (const name of (await volume.trash.list(batch).catch(skip)) ?? []) {
+      if (name.isFinalized !== isFinalized) continue;
       if (await store.serialized(name.blockId, (locked) => restore(locked, batch, { ...name, volume })).catch(skip))
         restored++;
     }

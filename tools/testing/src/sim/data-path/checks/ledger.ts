@@ -183,17 +183,20 @@ export class Ledger {
       );
   }
 
-  /** `close` has returned. Each datanode that has ended a synced block must have synced it, with its name. */
-  closed(file: LedgerFile, firstBlock: number, syncsBlocks: boolean): void {
+  /**
+   * `close` has returned.
+   * @param mustHaveSynced true for a datanode that must have synced its replicas from `firstBlock` on, with their names
+   */
+  closed(file: LedgerFile, firstBlock: number, mustHaveSynced: (machine: DatanodeMachine) => boolean): void {
     const { blocks } = this.inodeOf(file);
     file.flushedBytes = file.bytes.length;
     if (file.syncsBlocks) file.syncedBytes = file.bytes.length;
     const replicasOf = this.scanDisks();
-    for (const { id, stamp, lengthBytes } of syncsBlocks ? blocks.slice(firstBlock) : []) {
+    for (const { id, stamp, lengthBytes } of blocks.slice(firstBlock)) {
       const ids = file.isStriped ? internalBlocksOf(id, lengthBytes).map((each) => each.id) : [id];
       for (const replica of ids.flatMap(replicasOf)) {
         const { machine, disk, data, meta, isFinalized, isTorn, isUnreadable } = replica;
-        if (replica.stamp !== stamp || !isFinalized || isTorn || isUnreadable) continue;
+        if (replica.stamp !== stamp || !isFinalized || isTorn || isUnreadable || !mustHaveSynced(machine)) continue;
         assertInvariant(
           this.hasSynced(replica, data.bytes) && disk.hasDurableName(data) && disk.hasDurableName(meta),
           'close',

@@ -13,6 +13,7 @@ const TOLERATED_OUTAGE_MS = 20_000;
 export interface FaultWindow {
   /** True if no datanode and no namenode has had any trouble. */
   isCalm(): boolean;
+  hasSpared(machine: DatanodeMachine): boolean;
   /** True if a writer of the file must not have failed. */
   protectsWriter(): boolean;
   describe(): string;
@@ -83,6 +84,7 @@ export class ProgressChecker {
     const sick = (): DatanodeMachine[] => datanodes.filter(wasTroubled);
     return {
       isCalm: () => sick().length + lacking === 0 && !wasTroubled('namenodes'),
+      hasSpared: (machine) => !wasTroubled(machine),
       protectsWriter: () => {
         this.observe();
         if (file.leaseRequests > 0 || file.leaseRequestedMs >= beganMs) return false;

@@ -3,6 +3,7 @@ import type { DfsOutputStream } from '@rfs/client/dfs';
 import { pick } from '../../clients/workload.js';
 import { assertInvariant } from '../../world/invariant.js';
 import type { LedgerFile } from '../checks/ledger.js';
+import type { FaultWindow } from '../checks/progress.js';
 import { longestTimeoutMs } from '../plan.js';
 import type { ClientContext } from './context.js';
 
@@ -15,18 +16,19 @@ export class FileWriter {
   private readonly client: ClientContext;
   private readonly file: LedgerFile;
   private readonly stream: DfsOutputStream;
+  private readonly faults: FaultWindow;
 
   constructor(client: ClientContext, file: LedgerFile, stream: DfsOutputStream) {
     this.client = client;
     this.file = file;
     this.stream = stream;
+    this.faults = client.progress.watch(file, client.process);
   }
 
   /** @param syncBlocks the stream was opened with SYNC_BLOCK */
   async write(syncBlocks: boolean): Promise<void> {
-    const { client, file, isProtected } = this;
+    const { client, file, faults, isProtected } = this;
     const { world } = client;
-    const faults = client.progress.watch(file, client.process);
     const error = await client.attempt(this.writeAndClose(syncBlocks || world.plan.syncsOnClose));
     const mustSucceed = isProtected || faults.protectsWriter();
     if (mustSucceed && !faults.isCalm()) world.count('writers that had to survive faults');
@@ -72,8 +74,9 @@ export class FileWriter {
     if (random.below(100) < plan.dyingPercent) return this.die();
     await this.timed('close', stream.close());
     checkPipeline();
-    const hasWritten = file.bytes.length > openedBytes;
-    ledger.closed(file, file.isStriped ? 0 : firstBlockAt / plan.blockBytes, syncsBlocks && hasWritten);
+    const hasSynced = syncsBlocks && file.bytes.length > openedBytes;
+    // A datanode in trouble may have finalized a replica without acknowledging it.
+    ledger.closed(file, file.isStriped ? 0 : firstBlockAt / plan.blockBytes, (machine) => hasSynced && this.faults.hasSpared(machine));
   }
 
   /** Returns a check that no stalled disk or paused namenode has broken the pipeline that is open now. Each recovery changes the stamp. */
