@@ -253,6 +253,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
   /** If true, this namenode applies nothing. */
   lags = false;
   hasLease = true;
+  isWithdrawn = false;
   readonly journalWriteMs = 0;
   isMember = true;
   /** The newest version of the log's rules that its program knows; undefined while it does not respond. */
@@ -328,6 +329,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
       control: cluster.nameservice?.control,
       sendAccessTimes: (ids) => this.touchLeader(ids),
       isSteppingDown: () => false,
+      isStateVerified: () => !this.isWithdrawn,
     });
     const { accessTimes, leases } = this.services.clients;
     const { router } = this.services.routing;
@@ -380,7 +382,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
   }
 
   readIndex(sink: LinearizableReadSink): void {
-    if (this.leader === undefined || this.cluster.leader?.self !== this.leader.id) {
+    if (this.isWithdrawn || this.leader === undefined || this.cluster.leader?.self !== this.leader.id) {
       sink.refused(REFUSED);
       return;
     }

@@ -11,7 +11,14 @@ export {
   NAMESERVICE_STAGES,
   RPC_STAGES,
 } from './call-stages.js';
-export { adminCalls, allCallDeclarations, callTraitsOf, isMutatingRoute, type ScatterGatherMethod } from './calls.js';
+export {
+  adminCalls,
+  allCallDeclarations,
+  callTraitsOf,
+  isMutatingRoute,
+  needsLeader,
+  type ScatterGatherMethod,
+} from './calls.js';
 export { forwardedCallMessage, forwardProtocol } from './forward-protocol.js';
 export { ForwardedCallHandler } from './forwarded-calls.js';
 export { HedgedCallDeduplicator, receivingNamenodeId } from './hedging/index.js';

@@ -1,11 +1,14 @@
 import type { Failure } from '@rfs/base/failure';
 import type { LogIndex } from '@rfs/base/ids';
+import { failure } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, hasCallId, type ReplySink } from '@rfs/protocol/service';
 import type { CallRouteKind, ServeCall } from '../clients/index.js';
 import type { LinearizableReadSink } from '../consensus/replicator/index.js';
-import { callTraitsOf, needsLeader } from './calls.js';
+import { callTraitsOf, isMutatingRoute, needsLeader } from './calls.js';
 
-/** The stages of a call that was not served immediately. */
+const WITHDRAWN = failure('StandbyException', 'The namespace of this namenode is damaged or disputed; use another one');
+
+/** The stages of a call in a group of several members. */
 export const CallRoutingStage = {
   /** Only the router has the call. */
   ARRIVED: 0,
@@ -20,18 +23,22 @@ export const CallRoutingStage = {
   /** The call waits for a leader that can be reached. */
   HELD: 5,
   DONE: 6,
+  /** Like `SERVING`, for a read that needed no routing. If its handler refuses it, the client finds another namenode. */
+  SERVING_AT_ONCE: 7,
 } as const;
 export type CallRoutingStage = (typeof CallRoutingStage)[keyof typeof CallRoutingStage];
 
 /** Decides what happens next when a call could not be served. */
 export interface CallRerouter {
+  /** See `RaftGroup.isWithdrawn`. */
+  readonly isWithdrawn: boolean;
   /** The read index is known and applied. */
   readable(call: RoutedCall): void;
   /** Called when the group cannot provide a read index. */
   unreadable(call: RoutedCall): void;
   /**
-   * This node's handler refused the call, because the node does not lead, no longer leads, has no locations, or is not
-   * ready.
+   * This node's handler refused the call, because the node does not lead, no longer leads, has no locations, is not
+   * ready, or has withdrawn.
    */
   rejected(call: RoutedCall, refusal: Failure): void;
 }
@@ -101,6 +108,10 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
   }
 
   reply(response: unknown, stateId?: number): void {
+    if (this.isResultUnusable) {
+      this.rerouting.rejected(this, WITHDRAWN);
+      return;
+    }
     this.stage = CallRoutingStage.DONE;
     this.sink.reply(response, stateId);
   }
@@ -111,6 +122,7 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
    */
   fail(refusal: Failure): void {
     if (this.stage === CallRoutingStage.SERVING && isTransient(refusal)) this.rerouting.rejected(this, refusal);
+    else if (this.isResultUnusable) this.rerouting.rejected(this, WITHDRAWN);
     else this.refuse(refusal);
   }
 
@@ -126,6 +138,15 @@ export class RoutedCall implements ReplySink<unknown>, LinearizableReadSink {
 
   refused(_refusal: Failure): void {
     this.rerouting.unreadable(this);
+  }
+
+  /**
+   * True if this member has withdrawn while it served a read. A read can wait for long after it was routed: for its
+   * client, its user's turn, a group lookup, a remote store or a time slice. So the check is made with its result.
+   */
+  private get isResultUnusable(): boolean {
+    const isServedHere = this.stage === CallRoutingStage.SERVING || this.stage === CallRoutingStage.SERVING_AT_ONCE;
+    return isServedHere && !isMutatingRoute(this.route) && this.rerouting.isWithdrawn;
   }
 }
 

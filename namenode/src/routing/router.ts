@@ -167,6 +167,11 @@ export class CallRouter implements CallRerouter {
     return this.deps.state.appliedIndex;
   }
 
+  /** @inheritdoc CallRerouter */
+  get isWithdrawn(): boolean {
+    return this.group.isWithdrawn;
+  }
+
   /** True for a client's call to the only member of a group, which needs no routing. */
   servesDirectly(context: CallContext): boolean {
     return this.isSoleLeader && context.receivingNamenode === undefined;
@@ -194,12 +199,17 @@ export class CallRouter implements CallRerouter {
       sink.fail(REDIRECTION);
       return;
     }
-    if (route === 'ANYWHERE' || (!needsLeader(route) && this.isNewEnough(route, context))) {
+    if (route === 'ANYWHERE') {
       counts.readsServed++;
       serve(method, request, context, sink);
       return;
     }
-    this.route(new RoutedCall(method, request, context, route, serve, sink, this), context.receivedMs);
+    const call = new RoutedCall(method, request, context, route, serve, sink, this);
+    if (call.reads && this.isNewEnough(route, context)) {
+      counts.readsServed++;
+      call.stage = CallRoutingStage.SERVING_AT_ONCE;
+      serve(method, request, context, call);
+    } else this.route(call, context.receivedMs);
   }
 
   /**

@@ -18,9 +18,9 @@ import {
   COMMON_STAGES,
   callTraitsOf,
   FEDERATION_STAGES,
-  isMutatingRoute,
   linkStages,
   NAMESERVICE_STAGES,
+  needsLeader,
   RPC_STAGES,
 } from '../../routing/index.js';
 import type { AdminLayer, ClientLayer, RoutingLayer, ServiceDeps } from './layers.js';
@@ -109,11 +109,14 @@ function memberRouting({ routing: { router } }: CallPathDeps, next: ServeCall): 
   return (method, request, context, sink) => router.admit(method, request, context, sink, next);
 }
 
-/** Lets a read that has waited for a newer state run in its user's turn, and only while its client reads responses. */
+/**
+ * Lets a read that has waited for a newer state run in its user's turn, and only while its client reads responses. A call
+ * for the leader must not wait again, because the leadership could end meanwhile.
+ */
 function resumption({ routing: { callQueue } }: CallPathDeps, next: ServeCall): ServeCall {
   const resuming = callQueue.resuming(next);
   return (method, request, context, sink) =>
-    (isMutatingRoute(callTraitsOf(method).route) ? next : resuming)(method, request, context, sink);
+    (needsLeader(callTraitsOf(method).route) ? next : resuming)(method, request, context, sink);
 }
 
 /** In a federation, refuses a call whose target has moved to another nameservice since it was routed. */

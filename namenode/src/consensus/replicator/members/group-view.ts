@@ -34,6 +34,10 @@ export class RaftGroupView implements RaftGroup {
     return replicator.leased() && replicator.appliedIndex === replicator.committedIndex;
   }
 
+  get isWithdrawn(): boolean {
+    return this.replicator.isWithdrawn;
+  }
+
   get journalWriteMs(): number {
     return this.replicator.journalWriteMs;
   }

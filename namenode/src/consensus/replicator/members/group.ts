@@ -58,6 +58,8 @@ export interface RaftGroup {
   leased(nowMs?: number): boolean;
   /** True while `leased`, and everything committed is applied here: a read now returns the newest data. */
   readonly current: boolean;
+  /** True while this member's state must not be used, because it is damaged or disputed. */
+  readonly isWithdrawn: boolean;
   /** The time that this member's journal takes for a write and its sync, at best, in recent writes. */
   readonly journalWriteMs: number;
   /** The leader, as far as this member knows; undefined when there is none. */
