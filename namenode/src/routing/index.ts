@@ -1,6 +1,12 @@
 // Decides where a call is served: locally, locally after waiting for a state id, or at the leader.
 
-export { type CallQueueSettings, type CallQueueUsage, FairCallQueue, readUserRateLimits } from './call-queue/index.js';
+export {
+  type CallQueueSettings,
+  type CallQueueUsage,
+  FairCallQueue,
+  MAX_WINDOW_MS,
+  readUserRateLimits,
+} from './call-queue/index.js';
 export {
   type CallStageName,
   type CallStages,

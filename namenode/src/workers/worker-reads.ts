@@ -48,6 +48,8 @@ import { WorkerNamespace, type WorkerNamespaceDeps } from './worker-namespace.js
 
 const TICK_MS = 250;
 const MINUTE_MS = 60_000;
+/** In a larger window, more reads would only wait for their grants, and then be relayed. */
+const WINDOW_LIMITS = { maxWindowMs: 8, journalWriteMs: (): number => 0 };
 
 export interface WorkerReadsDeps extends WorkerNamespaceDeps {
   readonly defer: (action: () => void) => void;
@@ -155,7 +157,7 @@ export class WorkerReads {
     this.deps = deps;
     this.namespace = machine;
     const isSuperuser = (user: string): boolean => this.callers.get(user)?.superuserByRight === true;
-    this.queue = new FairCallQueue({ clock, defer, logger, isSuperuser }, deps.callQueue);
+    this.queue = new FairCallQueue({ clock, defer, logger, isSuperuser, ...WINDOW_LIMITS }, deps.callQueue);
     const write = (line: string): void => channel.send(WorkerRecord.AUDIT_LINE).string(line);
     const stageDeps: WorkerStageDeps = {
       clock,

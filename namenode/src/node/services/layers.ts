@@ -78,6 +78,7 @@ import {
   ForwardedCallHandler,
   HedgedCallDeduplicator,
   type LeaderForwarder,
+  MAX_WINDOW_MS,
 } from '../../routing/index.js';
 import { CooperativeScheduler, Proposer, type ReplicatedLog, ScanScheduler } from '../../runtime/index.js';
 import type { ServiceConfig } from '../config.js';
@@ -419,7 +420,10 @@ export function createRoutingLayer(
   const { machine, blocks, group, forwarder, clock, config, defer, logger, callers } = deps;
   const isSuperuser = (user: string): boolean => callers.cached(user)?.superuserByRight === true;
   const journalWriteMs = (): number => group.journalWriteMs;
-  const callQueue = new FairCallQueue({ clock, defer, logger, isSuperuser, journalWriteMs }, config.callQueue);
+  const callQueue = new FairCallQueue(
+    { clock, defer, logger, isSuperuser, maxWindowMs: MAX_WINDOW_MS, journalWriteMs },
+    config.callQueue,
+  );
   machine.onApplying = (user) => callQueue.applying(user, group.leading);
   for (const queue of [scheduler, scans]) queue.onWork = (user, ms) => callQueue.charge(user, ms);
   const notReady = (): boolean => blocks.safeMode.startup || deps.isSteppingDown();

@@ -1,10 +1,9 @@
 import type { CallQueueUserAccount } from './user-account.js';
 
-/** The limits of a user's window. All users together have no more than the upper one, but each has the lower one. */
+/** Each user has at least this window. */
 const MIN_WINDOW_MS = 3;
-const MAX_WINDOW_MS = 160;
-/** The upper limit on a worker thread. More reads would only wait for their grants, and then be relayed. */
-const MAX_WORKER_WINDOW_MS = 8;
+/** The highest demand that counts, and so the largest useful `CallWindowLimits.maxWindowMs`. */
+export const MAX_WINDOW_MS = 160;
 /** The limits of the time for calls in one event-loop iteration, and its share of the window. */
 const MIN_SLICE_MS = 1;
 const MAX_SLICE_MS = 5;
@@ -16,6 +15,14 @@ const FADING_RATE = 0.1;
 
 type Account = CallQueueUserAccount;
 
+/** What the windows of a thread depend on. */
+export interface CallWindowLimits {
+  /** The most estimated work that all users together have in flight, beyond the minimum of each. */
+  readonly maxWindowMs: number;
+  /** The duration of a write to the journal; 0 if calls never wait for one. */
+  readonly journalWriteMs: () => number;
+}
+
 /**
  * Limits the estimated work that each user has in flight. Changes cannot overtake each other in the log, so that work
  * delays the other users. But large batches cost less. So a user's window is as large as the demand of the lightest
@@ -24,16 +31,15 @@ type Account = CallQueueUserAccount;
 export class CallWindows {
   /** The estimated work of all users' calls in flight. */
   reservedMs = 0;
-  private readonly journalWriteMs: (() => number) | undefined;
+  private readonly limits: CallWindowLimits;
   /** The two users who tolerate the least delay. */
   private lightest: Account | undefined;
   private second: Account | undefined;
   /** The time of the newest call. */
   private nowMs = 0;
 
-  /** @param journalWriteMs the duration of a write to the journal; undefined on a worker thread */
-  constructor(journalWriteMs: (() => number) | undefined) {
-    this.journalWriteMs = journalWriteMs;
+  constructor(limits: CallWindowLimits) {
+    this.limits = limits;
   }
 
   /** Records a call. `demandMs` is the estimated work of its user's earlier calls that wait or are in flight. */
@@ -54,9 +60,9 @@ export class CallWindows {
   hasRoom(account: Account): boolean {
     const { reservedMs } = account;
     if (reservedMs < MIN_WINDOW_MS) return true;
-    const maxMs = this.journalWriteMs === undefined ? MAX_WORKER_WINDOW_MS : MAX_WINDOW_MS;
-    const writesMs = Math.min(MAX_COVERED_WRITES_MS, 2 * (this.journalWriteMs?.() ?? 0));
-    return this.reservedMs < maxMs && reservedMs < Math.max(writesMs, this.toleratedByOthersMs(account));
+    const { maxWindowMs, journalWriteMs } = this.limits;
+    const writesMs = Math.min(MAX_COVERED_WRITES_MS, 2 * journalWriteMs());
+    return this.reservedMs < maxWindowMs && reservedMs < Math.max(writesMs, this.toleratedByOthersMs(account));
   }
 
   /** The time for calls in one event-loop iteration, after which this user's next call must wait. */

@@ -4,7 +4,7 @@ import { silentLogger } from '@rfs/base/log';
 import { VirtualClock } from '@rfs/base/system';
 import type { ClientMethod, ReplySink } from '@rfs/protocol/service';
 import { internalCallContext } from '../../clients/index.js';
-import { type CallQueueSettings, FairCallQueue } from './index.js';
+import { type CallQueueSettings, FairCallQueue, MAX_WINDOW_MS } from './index.js';
 
 const SETTINGS: CallQueueSettings = {
   weights: [8, 4, 2, 1],
@@ -44,6 +44,7 @@ function namenode(settings: Partial<CallQueueSettings> = {}, journalWriteMs = 0)
       defer: (next) => deferred.push(next),
       logger: silentLogger,
       isSuperuser: (user) => user === 'root',
+      maxWindowMs: MAX_WINDOW_MS,
       journalWriteMs: () => journalWriteMs,
     },
     { ...SETTINGS, ...settings },

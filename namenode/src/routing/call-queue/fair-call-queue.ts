@@ -5,7 +5,7 @@ import { Step } from '@rfs/base/slow-operations';
 import { failure, refusalForInternalError } from '@rfs/protocol/exceptions';
 import { type CallContext, type ClientMethod, MAX_HTTP_HEAD_BYTES, type ReplySink } from '@rfs/protocol/service';
 import type { ServeCall } from '../../clients/index.js';
-import { CallWindows } from './call-window.js';
+import { type CallWindowLimits, CallWindows } from './call-window.js';
 import { DecayScheduler } from './decay-scheduler.js';
 import { QueuedCall } from './queued-call.js';
 import type { CallQueueSettings } from './settings.js';
@@ -34,14 +34,12 @@ const STOPPING = failure('StandbyException', 'This namenode is stopping; use ano
 
 type Account = AccountOf<QueuedCall>;
 
-export interface CallQueueDeps {
+export interface CallQueueDeps extends CallWindowLimits {
   readonly clock: Clock;
   readonly defer: (action: () => void) => void;
   readonly logger: Pick<Logger, 'error'>;
   /** May be false while the user's groups are unknown. */
   readonly isSuperuser: (user: string) => boolean;
-  /** See `CallWindows`. */
-  readonly journalWriteMs?: () => number;
 }
 
 /** The statistics of one priority level since startup. */
@@ -101,7 +99,7 @@ export class FairCallQueue {
   constructor(deps: CallQueueDeps, settings: CallQueueSettings) {
     this.deps = deps;
     this.scheduler = new DecayScheduler(settings, deps.isSuperuser);
-    this.windows = new CallWindows(deps.journalWriteMs);
+    this.windows = new CallWindows(deps);
   }
 
   get settings(): CallQueueSettings {
@@ -131,10 +129,11 @@ export class FairCallQueue {
       return proceed(method, request, context, sink);
     }
     const call = new QueuedCall(account, method, request as object, context, sink, proceed, this.onResponse);
-    const demandMs = account.reservedMs + account.waiting.length * account.estimateMs(call.request);
+    const estimateMs = account.estimateMs(call.request);
+    const demandMs = account.reservedMs + account.waiting.length * estimateMs;
     this.windows.onCall(account, demandMs, context.receivedMs ?? this.deps.clock.monotonicMs());
     const isFree = this.ready.size === 0 && this.iterationMs < this.windows.sliceMs(account);
-    if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call);
+    if (isFree && account.waiting.length === 0 && this.mayBegin(account)) this.begin(call, estimateMs);
     else if (this.hasRoomFor(account)) this.enqueue(call);
     else {
       this.countsOf(account.level).refused++;
@@ -144,17 +143,15 @@ export class FairCallQueue {
 
   /** Wraps a function so that its time is charged to the caller. For the steps of a call that may run after a wait. */
   metered(serve: ServeCall): ServeCall {
-    return (method, request, context, sink) => {
+    return this.afterWait(serve, (method, request, context, sink) => {
       const { chargedAccount, price } = this;
-      // A call that has not waited since `begin` is being charged already.
-      if (chargedAccount?.user === context.user) return serve(method, request, context, sink);
       this.chargeTo(this.scheduler.accountOf(context.user), 1);
       try {
         serve(method, request, context, sink);
       } finally {
         this.chargeTo(chargedAccount, price);
       }
-    };
+    });
   }
 
   /**
@@ -162,8 +159,7 @@ export class FairCallQueue {
    * be far too low. So they run in their users' turns again, before the calls that have not begun.
    */
   resuming(serve: ServeCall): ServeCall {
-    return (method, request, context, sink) => {
-      if (this.chargedAccount?.user === context.user) return serve(method, request, context, sink);
+    return this.afterWait(serve, (method, request, context, sink) => {
       const run = (): void => {
         // The hold would end the call of a client that is gone without a response, which the earlier stages wait for.
         if (context.isGone?.() !== true && context.holdWhileUnread?.(schedule) === true) return;
@@ -179,7 +175,7 @@ export class FairCallQueue {
       const account = this.scheduler.accountOf(context.user);
       if (account.resumed.length === 0 && this.iterationMs < this.windows.sliceMs(account)) run();
       else schedule();
-    };
+    });
   }
 
   /**
@@ -272,6 +268,14 @@ export class FairCallQueue {
     }
   }
 
+  /** Passes a call to `resume` if it has waited since `begin`. Any other runs in its user's turn, and is being charged. */
+  private afterWait(serve: ServeCall, resume: ServeCall): ServeCall {
+    return (method, request, context, sink) => {
+      if (this.chargedAccount?.user === context.user) serve(method, request, context, sink);
+      else resume(method, request, context, sink);
+    };
+  }
+
   private mayBegin(account: Account): boolean {
     return this.windows.hasRoom(account) && account.pause === undefined;
   }
@@ -323,10 +327,10 @@ export class FairCallQueue {
     });
   }
 
-  private begin(call: QueuedCall): void {
+  private begin(call: QueuedCall, estimateMs: number): void {
     const { account } = call;
     const { chargedAccount, price } = this;
-    call.reservedMs = account.estimateMs(call.request);
+    call.reservedMs = estimateMs;
     call.epoch = account.epoch;
     this.reserve(account, call.reservedMs);
     if (account.throttle !== undefined) this.pace(account, account.throttle);
@@ -433,7 +437,8 @@ export class FairCallQueue {
         continue;
       }
       try {
-        this.begin(call);
+        // The calls that have ended since this one arrived have improved the estimate.
+        this.begin(call, account.estimateMs(call.request));
       } catch (error) {
         const refusal = this.refusalForDefect(call.method, error);
         if (!call.hasResponse) call.fail(refusal);

@@ -1,3 +1,4 @@
+export { MAX_WINDOW_MS } from './call-window.js';
 // Decides whose call is served next.
 
 export { type CallQueueUsage, FairCallQueue } from './fair-call-queue.js';
