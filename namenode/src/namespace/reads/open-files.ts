@@ -1,10 +1,9 @@
-import { ByteReader } from '@rfs/base/bytes';
 import { InodeKind, pathOf } from '../inodes/inode.js';
 import { openFileRow } from '../leases/open-file-row.js';
 import { countDescendants } from '../permissions/subtree-check.js';
 import { idInRowKey, TablePrefix, tableKeyBounds } from '../rows/keys.js';
-import { decodeInode } from '../rows/records.js';
 import { visitRowsInSteps } from '../rows/table-walk.js';
+import { walkSmallSubtree } from '../tree/small-subtree.js';
 import type { InodeTree } from '../tree/tree.js';
 
 const FILES_PER_STEP = 200;
@@ -52,17 +51,10 @@ export function* openFileIdsBelow(tree: InodeTree, directoryId: number): Generat
     for (const ids of openFileIdsAfter(tree, 0)) yield ids.filter((id) => tree.isBelow(id, directoryId));
     return;
   }
-  const { store, keys } = tree;
-  const directoryIds = [directoryId];
   const openIds: number[] = [];
-  for (const id of directoryIds) {
-    store.range(keys.from(TablePrefix.ENTRIES, id), keys.to(TablePrefix.ENTRIES, id), (_key, row) => {
-      const inode = decodeInode(new ByteReader(row), null, '');
-      if (inode.kind === InodeKind.DIRECTORY) directoryIds.push(inode.id);
-      else if (inode.kind === InodeKind.FILE && inode.underConstruction) openIds.push(inode.id);
-      return true;
-    });
-  }
+  walkSmallSubtree(tree, top, (inode) => {
+    if (inode.kind === InodeKind.FILE && inode.underConstruction) openIds.push(inode.id);
+  });
   yield openIds;
 }
 

@@ -3,6 +3,7 @@ import { IdToIntMap } from '@rfs/base/collections';
 import type { StoreReader } from '@rfs/base/store';
 import { type Inode, InodeKind } from '../inodes/inode.js';
 import { RowKeyBuilder, TablePrefix } from '../rows/keys.js';
+import { ReadCountingReader } from '../rows/read-counting.js';
 import { decodeInode } from '../rows/records.js';
 import { visitRowsInSteps } from '../rows/table-walk.js';
 import { decodeRowVersion, rowVersionKey } from './row-versions.js';
@@ -69,24 +70,18 @@ export function* isHistoryWalkCheaper(
   inodeCount: number,
   isScanLongerThan: (rows: number) => Generator<void, boolean>,
 ): Generator<void, boolean> {
-  let costRows = 0;
-  const counting: StoreReader = {
-    get: (key) => store.get(key),
-    range: (from, to, visit) =>
-      store.range(from, to, (key, value) => {
-        costRows++;
-        return visit(key, value);
-      }),
-  };
+  const counting = new ReadCountingReader(store);
+  let directoryCount = 0;
+  const costRows = (): number => counting.rowsRead + directoryCount * DIRECTORY_COST_ROWS;
   const walk = walkSubtreeHistory(counting, top, {
     directory: () => [],
     entry: ({ kind }) => {
-      if (kind === InodeKind.DIRECTORY) costRows += DIRECTORY_COST_ROWS;
+      if (kind === InodeKind.DIRECTORY) directoryCount++;
       return [];
     },
   });
-  for (let budgetRows = inodeCount; yield* isScanLongerThan(budgetRows); budgetRows = 2 * costRows) {
-    while (costRows <= budgetRows) {
+  for (let budgetRows = inodeCount; yield* isScanLongerThan(budgetRows); budgetRows = 2 * costRows()) {
+    while (costRows() <= budgetRows) {
       if (walk.next().done) return true;
       yield;
     }

@@ -1,8 +1,8 @@
 import { failure } from '@rfs/protocol/exceptions';
 import { type Directory, type Inode, InodeKind, pathOf } from '../inodes/inode.js';
 import type { Refusal } from '../refusal.js';
-import { entryNameInRowKey, TablePrefix } from '../rows/keys.js';
 import type { ResolvedPath } from './resolved-path.js';
+import { walkSmallSubtree } from './small-subtree.js';
 import type { InodeTree } from './tree.js';
 
 /**
@@ -81,29 +81,11 @@ export function snapshottableDirectoriesBelow(tree: InodeTree, top: Directory): 
   const { snapshots } = tree;
   const isSmall = top.directoryCount === 0 || top.fileCount + top.directoryCount < snapshots.rootCount;
   const found: Directory[] = [];
-  for (const id of isSmall ? directoryIdsOf(tree, top) : snapshots.roots()) {
+  for (const id of isSmall ? walkSmallSubtree(tree, top).map((directory) => directory.id) : snapshots.roots()) {
     const root = snapshots.isRoot(id) ? tree.byId(id) : undefined;
     if (root?.kind === InodeKind.DIRECTORY && (root === top || tree.isBelow(id, top.id))) found.push(root);
   }
   return found.sort((a, b) => a.id - b.id);
-}
-
-/** The ids of a directory and of all directories below it. */
-function directoryIdsOf(tree: InodeTree, top: Directory): number[] {
-  const { store, keys } = tree;
-  const directories = [top];
-  for (const parent of directories) {
-    if (parent.directoryCount === 0) continue;
-    // A directory that the running batch has moved here has no row yet.
-    for (const child of parent.children.values()) directories.push(child);
-    store.range(keys.from(TablePrefix.ENTRIES, parent.id), keys.to(TablePrefix.ENTRIES, parent.id), (key, row) => {
-      if (row[0] !== InodeKind.DIRECTORY) return true;
-      const name = entryNameInRowKey(key);
-      if (!parent.children.has(name)) directories.push(tree.peek(parent, name, row) as Directory);
-      return true;
-    });
-  }
-  return directories.map(({ id }) => id);
 }
 
 /** The nearest snapshottable directory above. */
