@@ -16,10 +16,25 @@ export class EncodedResponse {
   }
 }
 
-/** Writes a message, or the bytes of an `EncodedResponse`. */
-export function encodeResponse(writer: ByteWriter, codec: Codec<unknown>, response: unknown): void {
-  if (response instanceof EncodedResponse) writer.bytes(response.bytes);
-  else codec.encode(writer, response);
+/**
+ * Writes a message, or the bytes of an `EncodedResponse`.
+ * @param isDelimited whether the length is written first, as a varint
+ */
+export function encodeResponse(
+  writer: ByteWriter,
+  codec: Codec<unknown>,
+  response: unknown,
+  isDelimited = false,
+): void {
+  if (response instanceof EncodedResponse) {
+    // PERF: a length that is inserted afterwards would move a cached listing, and double the writer's memory.
+    if (isDelimited) writer.varint32(response.bytes.length);
+    writer.bytes(response.bytes);
+  } else if (isDelimited) {
+    const body = writer.beginDelimited();
+    codec.encode(writer, response);
+    writer.endDelimited(body);
+  } else codec.encode(writer, response);
 }
 
 /** Returns a response as a message. Malformed bytes give an IOException. */

@@ -1,9 +1,9 @@
-import { type ByteReader, type ByteWriter, type Codec, HeapLimitExceeded } from '@rfs/base/bytes';
+import { type ByteReader, type ByteWriter, HeapLimitExceeded } from '@rfs/base/bytes';
 import type { Failure } from '@rfs/base/failure';
 import type { Span, TraceParent } from '@rfs/base/tracing';
 import { failure, javaClassOf } from '../../exceptions/index.js';
 import { RpcResponseHeaderProto_RpcErrorCodeProto as ErrorCode } from '../../messages/index.js';
-import { EncodedResponse, type Identity } from '../../service/index.js';
+import { encodeResponse, type Identity } from '../../service/index.js';
 import { NO_CLIENT_ID } from '../constants.js';
 import { type RequestHeaderView, type ResponseError, toRpcErrorCode, writeResponseHeader } from '../headers.js';
 import { DEFAULT_REQUEST_BYTES } from '../protocol.js';
@@ -168,7 +168,7 @@ export class CallDispatcher implements CallConnection {
     writer.uint32(0);
     writeResponseHeader(writer, call.callId, call.clientId, call.retryCount, stateId, null);
     try {
-      writeDelimitedResponse(writer, call.method.response, response);
+      encodeResponse(writer, call.method.response, response, true);
     } catch (error) {
       writer.offset = start;
       call.failed = true;
@@ -248,15 +248,4 @@ export class CallDispatcher implements CallConnection {
     writer.setUint32(start, writer.offset - start - 4);
     this.transport.endResponse();
   }
-}
-
-function writeDelimitedResponse(writer: ByteWriter, codec: Codec<unknown>, response: unknown): void {
-  // PERF: a length that is inserted afterwards would move a cached listing, and double the writer's memory.
-  if (response instanceof EncodedResponse) {
-    writer.delimited(response.bytes);
-    return;
-  }
-  const body = writer.beginDelimited();
-  codec.encode(writer, response);
-  writer.endDelimited(body);
 }
