@@ -1,7 +1,14 @@
 import { parseAddress, requireAddress } from '@rfs/base/address';
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { Reconfiguration } from '@rfs/protocol/reconfiguration';
-import { ProtocolTable, protocols, RpcServer, rpcLimitsFrom, rpcSecurityOptions } from '@rfs/protocol/rpc';
+import {
+  ProtocolTable,
+  protocols,
+  RpcServer,
+  type RpcServerOptions,
+  rpcLimitsFrom,
+  rpcSecurityOptions,
+} from '@rfs/protocol/rpc';
 import {
   datanodeAccessList,
   datanodeOnlyPolicy,
@@ -104,12 +111,11 @@ async function listenRpc(
   const table = new ProtocolTable();
   addClientDatanodeProtocol(table, node);
   addInterDatanodeProtocol(table, node);
-  const onMalformed = (client: string, message: string): void =>
-    log.warn('closed a connection that sent malformed bytes', { client, message });
+  const onForcedClose: RpcServerOptions['onForcedClose'] = (close) => log.warn('closed a connection', close);
   const onFault = (method: string, error: Error): void => log.error('a call triggered a bug', { method, error });
   return new Promise((resolve, reject) => {
     RpcServer.listen(
-      { host, port, table, clock, network, limits, authorize, onMalformed, onFault, ...security },
+      { host, port, table, clock, network, limits, authorize, onForcedClose, onFault, ...security },
       (result) => (result instanceof Error ? reject(result) : resolve(result)),
     );
   });

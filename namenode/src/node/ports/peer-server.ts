@@ -46,7 +46,7 @@ export async function openPeerServer(
       tracer,
       secret: deps.secret,
       limits: { ...rpcLimitsFrom(config), ...MEMBER_LIMITS },
-      onMalformed: (client, message) => log.warn('closed a connection to the member port', { client, message }),
+      onForcedClose: (close) => log.warn('closed a connection to the member port', close),
       ...more,
     });
   const server = await lifecycle.open(

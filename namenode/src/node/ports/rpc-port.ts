@@ -29,7 +29,7 @@ export function clientPortOptions(
     ...rpcSecurityOptions(config, { kind: 'namenode', host, credentials, tokens: offered, acls, failedLogins }),
     tracedProtocol: protocols.client.name,
     limits: rpcLimitsFrom(config),
-    onMalformed: (client, message) => log.warn('closed a connection with malformed bytes', { client, message }),
+    onForcedClose: (close) => log.warn('closed a connection', close),
   };
 }
 

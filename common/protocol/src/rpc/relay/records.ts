@@ -49,6 +49,7 @@ export const WORKER_STATS = [
   'authorizationFailures',
   'calls',
   'callsInFlight',
+  'connectionsRefused',
   'malformed',
   'receivedBytes',
   'sentBytes',

@@ -177,7 +177,7 @@ test('the unread responses of a connection that is being closed still count', as
   clients.push(send('eve', concatOf(1, '/s')));
   clients[1]?.socket.pause();
   await respond();
-  assert.equal(server.stats.malformed, 2);
+  assert.deepEqual([server.stats.malformed, server.stats.connectionsRefused], [1, 1]);
   for (const { socket } of clients) socket.destroy();
 });
 

@@ -3,6 +3,7 @@ import { type Config, defaultOf, type Option, clientOptions as options } from '@
 /** Counters of a server. Only the server changes them. */
 export interface RpcServerStats {
   connections: number;
+  /** Connections that were closed at the limit of their number or of their memory. */
   connectionsRefused: number;
   /** Callers who failed to authenticate. */
   authenticationFailures: number;

@@ -438,7 +438,8 @@ test('a user who holds all connection slots loses a connection to another user',
 });
 
 test('all connections share a limit on memory, and the user who holds the most loses a connection', async () => {
-  const server = await serve(echo, { maxBufferedBytes: 100_000 });
+  const causes: string[] = [];
+  const server = await serve(echo, { maxBufferedBytes: 100_000 }, { onForcedClose: ({ cause }) => causes.push(cause) });
   const begin = async (user: string, length: number) => {
     const frame = encodeGetFileInfoCall(2, 'a'.repeat(length));
     const client = new RawRpcClient(server).send(
@@ -452,6 +453,7 @@ test('all connections share a limit on memory, and the user who holds the most l
   const [ann, eve] = [await begin('ann', 31_000), await begin('eve', 30_000)];
   for (const length of [25_000, 25_000]) await begin('eve', length);
   await eve.client.end();
+  assert.deepEqual([causes, server.stats.malformed], [['the limit of buffered bytes'], 0]);
   assert.equal((await ann.client.send(ann.rest).respond())?.header.callId, 2);
 });
 

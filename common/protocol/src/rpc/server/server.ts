@@ -64,10 +64,10 @@ export interface RpcServerOptions extends PortAuthRequirements {
   /** Records refused callers. Without it, they are reported as malformed requests. */
   readonly failedLogins?: Pick<FailedLoginRecorder, 'record'>;
   /**
-   * Called when a connection is closed because of invalid input. At most once per second, so that unauthenticated
-   * clients cannot flood the log.
+   * Called when a connection is closed because of invalid input, or to free memory. At most once per second, so that
+   * unauthenticated clients cannot flood the log.
    */
-  readonly onMalformed?: (client: string, message: string) => void;
+  readonly onForcedClose?: (close: ForcedClose) => void;
   /**
    * Called for each request that triggered a bug in rfs and was refused. Without it, such a bug terminates the process.
    */
@@ -82,6 +82,14 @@ export interface RpcServerOptions extends PortAuthRequirements {
    */
   readonly onCall?: (method: RpcMethodEntry, tookMs: number, failed: boolean) => void;
 }
+
+/** A connection that the server has closed, in the fields of a log record. */
+export type ForcedClose = {
+  /** Its address and port. */
+  readonly client: string;
+  readonly cause: 'malformed bytes' | 'the limit of buffered bytes';
+  readonly message: string;
+};
 
 /** How clients are redirected to another server before this one closes. */
 interface Retirement {
@@ -330,20 +338,23 @@ export class RpcServer implements RpcServerContext {
       byUser.set(realUser, own);
     }
     const { largest } = [...byUser.values()].reduce((a, b) => (b.bytes > a.bytes ? b : a));
-    this.malformed(
-      largest,
-      `incomplete requests and unread responses take more than ${this.limits.maxBufferedBytes} bytes`,
-    );
+    const message = `incomplete requests and unread responses take more than ${this.limits.maxBufferedBytes} bytes`;
+    this.stats.connectionsRefused++;
+    this.reportForcedClose(largest, 'the limit of buffered bytes', message);
     largest.destroy();
   }
 
   /** Used by connections. */
   malformed(client: ClientEndpoint, message: string): void {
     this.stats.malformed++;
+    this.reportForcedClose(client, 'malformed bytes', message);
+  }
+
+  private reportForcedClose(client: ClientEndpoint, cause: ForcedClose['cause'], message: string): void {
     const nowMs = this.clock.monotonicMs();
     if (nowMs < this.logAtMs) return;
     this.logAtMs = nowMs + LOG_INTERVAL_MS;
-    this.options.onMalformed?.(`${client.clientAddress}:${client.clientPort}`, message);
+    this.options.onForcedClose?.({ client: `${client.clientAddress}:${client.clientPort}`, cause, message });
   }
 
   /** Used by connections: a bug or a damaged row that a request meets causes an error for that client only. */
