@@ -3,9 +3,9 @@ import type { RecordChannel } from '@rfs/base/threads';
 import type { Identity } from '../../service/index.js';
 import type { RpcSocket } from '../rpc-socket.js';
 import type { RpcMethodEntry } from '../server/call.js';
-import type { RpcConnection } from '../server/connection.js';
 import type { RpcServer } from '../server/server.js';
 import { RELAY_ACK_BYTES, RELAY_WINDOW_BYTES, type RelayedLogin, RelayRecord, WORKER_STATS } from './records.js';
+import type { RelayedConnection } from './relayed-connection.js';
 
 /** The main thread's end of the relays of one worker. */
 export class RelayMainEnd {
@@ -77,13 +77,13 @@ export class RelayMainEnd {
   }
 }
 
-/** The relay of one connection, as the socket of an `RpcConnection` in the main thread. */
+/** The relay of one connection, as the socket of a `RelayedConnection` in the main thread. */
 class RelaySocket implements RpcSocket {
   readonly remoteAddress: string;
   readonly remotePort: number;
   /** The worker has turned the certificate into the identity of the login. */
   readonly isMember = false;
-  readonly connection: RpcConnection;
+  readonly connection: RelayedConnection;
   private readonly server: RpcServer;
   private readonly channel: RecordChannel;
   private readonly id: number;

@@ -8,7 +8,7 @@ import { RELAY_ACK_BYTES, RELAY_WINDOW_BYTES, type RelayedLogin, RelayRecord, WO
 const LARGE_FRAME_BYTES = 64 << 10;
 const ACTIVITY_INTERVAL_MS = 1000;
 
-/** What a relay needs of a worker's connection. `RpcConnection` documents the members. */
+/** What a relay needs of its `WorkerConnection`. `RpcConnection` documents the members. */
 export interface RelayingConnection {
   readonly gone: boolean;
   readonly flow: FlowControl;

@@ -4,12 +4,11 @@ import type { Failure } from '@rfs/base/failure';
 import type { Identity } from '../../service/index.js';
 import type { ServiceCaller } from '../../users/index.js';
 import { type SaslLogin, unauthorizedRefusal } from '../handshake/index.js';
-import type { ConnectionRelay, RelayingConnection, RelayWorkerEnd } from '../relay/worker-end.js';
 import { type AuthorizationContext, type CallDenial, CallerRights, DEFAULT_FRAME_BYTES } from './authorization.js';
 import type { RpcMethodEntry } from './call.js';
 import { type RefusalContext, type RefusedConnection, refuseConnection } from './connection-refusal.js';
 import type { DispatchContext } from './dispatcher.js';
-import { TransferGrace } from './transfer-grace.js';
+import type { FlowControl } from './flow-control.js';
 
 /** What an authorizer needs of its server. `RpcServer` documents the members. */
 export interface AuthorizerContext
@@ -17,15 +16,21 @@ export interface AuthorizerContext
     RefusalContext,
     Pick<DispatchContext, 'retirementRefusal'> {
   readonly clock: Clock;
-  readonly relay: RelayWorkerEnd | undefined;
-  authorize(caller: ServiceCaller, done: (refusal: Failure | undefined) => void): void;
 }
 
 /** What an authorizer needs of its connection. `RpcConnection` documents the members. */
-export interface AuthorizedConnection extends RefusedConnection, RelayingConnection {
+export interface AuthorizedConnection extends RefusedConnection {
+  readonly gone: boolean;
+  readonly flow: FlowControl;
   identity: Identity;
-  relay: ConnectionRelay | undefined;
   lastActiveMs: number;
+  decideLogin(
+    caller: ServiceCaller,
+    identity: SaslLogin['identity'],
+    done: (refusal: Failure | undefined) => void,
+  ): void;
+  decideLongFrame(frameBytes: number, accepted: () => void): void;
+  destroy(): void;
   layerFailed(error: unknown): void;
   queueIteration(): void;
 }
@@ -54,19 +59,11 @@ export class ConnectionAuthorizer {
   /** Sets the identity of the connection and calls `accepted`, or closes the connection. */
   logIn(identity: SaslLogin['identity'], accepted: () => void): void {
     const { server, connection } = this;
-    const { clientAddress, handshake } = connection;
+    const { clientAddress } = connection;
     const { user, realUser, authMethod, principal, groups, qop } = identity;
     const caller = { user, realUser, authMethod, principal, groups, qop, clientAddress, isGone: () => connection.gone };
-    const transfersOnlyAfterMs = handshake.login?.transfersOnlyAfterMs;
-    if (transfersOnlyAfterMs !== undefined && server.relay === undefined)
-      connection.calls.grace = new TransferGrace(transfersOnlyAfterMs, server.clock);
     this.decide<Failure | undefined>(
-      (done) => {
-        if (server.relay === undefined) return server.authorize(caller, done);
-        const sasl = handshake.login && { ...handshake.login, layer: null };
-        const login = { identity, sasl, remoteAddress: clientAddress, remotePort: connection.clientPort };
-        connection.relay = server.relay.open(connection, login, () => done(undefined));
-      },
+      (done) => connection.decideLogin(caller, identity, done),
       (denied) => {
         if (denied !== undefined)
           return refuseConnection(server, connection, unauthorizedRefusal(denied.code, denied.message));
@@ -115,7 +112,7 @@ export class ConnectionAuthorizer {
   reviewUnfinishedFrame(frameBytes: number): void {
     if (frameBytes <= this.allowedFrameBytes || this.isDeciding || this.connection.gone) return;
     this.decide<void>(
-      (done) => this.authorizeLongFrame(frameBytes, done),
+      (done) => this.connection.decideLongFrame(frameBytes, done),
       () => {
         this.allowedFrameBytes = frameBytes;
       },
@@ -139,8 +136,7 @@ export class ConnectionAuthorizer {
       connection.flow.isPrivileged ||= method.policy !== undefined;
       accepted();
     };
-    if (connection.relay !== undefined) connection.relay.admitLongFrame(frameBytes, accepted);
-    else if (this.rights === undefined) decided(undefined);
+    if (this.rights === undefined) decided(undefined);
     else this.rights.findMethodFor(frameBytes, decided);
   }
 

@@ -40,8 +40,8 @@ export interface CallTransport
   readonly header: RequestHeaderView;
   readonly flow: FlowControl;
   readonly lastActiveMs: number;
-  /** Only on a worker, after the login. */
-  readonly relay: ConnectionRelay | undefined;
+  /** Only a `WorkerConnection` has one, after the login. */
+  readonly relay?: ConnectionRelay | undefined;
   countBuffers(): void;
   /** The writer for a response; null if the client is gone. */
   beginResponse(): ByteWriter | null;

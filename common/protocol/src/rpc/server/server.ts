@@ -18,14 +18,17 @@ import type {
   ServiceCaller,
 } from '../../users/index.js';
 import { LoginQueues, type PortAuthRequirements } from '../handshake/index.js';
+import { RelayedConnection } from '../relay/relayed-connection.js';
+import { WorkerConnection } from '../relay/worker-connection.js';
 import type { RelayWorkerEnd } from '../relay/worker-end.js';
 import { listenForRpc, type RpcSocket, type RpcSocketEvents } from '../rpc-socket.js';
 import { mutualTlsOptions } from '../tls.js';
 import type { RpcCall, RpcMethodEntry } from './call.js';
-import { RpcConnection, type RpcServerContext } from './connection.js';
+import type { RpcConnection, RpcServerContext } from './connection.js';
 import type { ClientEndpoint } from './connection-refusal.js';
 import { DEFAULT_RPC_LIMITS, type RpcLimits, type RpcServerStats } from './limits.js';
 import type { ProtocolTable } from './protocol-table.js';
+import { SocketConnection } from './socket-connection.js';
 import { UserLoads } from './user-load.js';
 
 export interface RpcServerOptions extends PortAuthRequirements {
@@ -130,7 +133,6 @@ export class RpcServer implements RpcServerContext {
   /** One reader for all connections. That is enough, because each frame is decoded without a pause. */
   readonly reader = new ByteReader(new Uint8Array(0));
   readonly network: Network;
-  readonly relay: RelayWorkerEnd | undefined;
   private readonly options: RpcServerOptions;
   private readonly connections = new Set<RpcConnection>();
   /** The connections whose client has not identified itself yet, oldest first. */
@@ -153,8 +155,7 @@ export class RpcServer implements RpcServerContext {
     this.options = options;
     this.network = options.network ?? systemNetwork;
     this.acls = options.acls;
-    this.relay = options.relay;
-    this.relay?.report(this.stats);
+    options.relay?.report(this.stats);
     this.table = options.table;
     this.clock = options.clock;
     this.traces = options.tracer !== undefined;
@@ -377,19 +378,23 @@ export class RpcServer implements RpcServerContext {
   }
 
   /** Used by `RelayMainEnd`: adds a connection whose socket and descriptor belong to a worker. */
-  acceptRelayed(wire: RpcSocket): RpcConnection {
-    return this.add(wire, this.options);
+  acceptRelayed(wire: RpcSocket): RelayedConnection {
+    return this.add(new RelayedConnection(this, wire, this.options));
   }
 
-  private add(wire: RpcSocket, admission: PortAuthRequirements): RpcConnection {
-    const connection = new RpcConnection(this, wire, admission);
+  private add<Connection extends RpcConnection>(connection: Connection): Connection {
     this.connections.add(connection);
     this.stats.connections++;
     return connection;
   }
 
   private accept(wire: RpcSocket, admission: PortAuthRequirements): RpcSocketEvents {
-    const connection = this.add(wire, admission);
+    const { relay } = this.options;
+    const connection = this.add(
+      relay === undefined
+        ? new SocketConnection(this, wire, admission)
+        : new WorkerConnection(this, wire, admission, relay),
+    );
     this.handshaking.add(connection);
     acceptedConnections.add(connection, connection.clientAddress, () => this.reject(connection));
     return connection;
