@@ -80,7 +80,12 @@ function mkdirs(src: string): RoutedCall {
     isPart: true,
   };
   const request = { src, masked: { perm: 0o755 }, createParent: true };
-  const nobody = { readable: () => undefined, unreadable: () => undefined, rejected: () => undefined };
+  const nobody = {
+    readable: () => undefined,
+    unreadable: () => undefined,
+    rejected: () => undefined,
+    isWithdrawn: false,
+  };
   const sink = { reply: () => undefined, fail: () => undefined };
   return new RoutedCall('mkdirs', request, context, 'CHANGE', () => assert.fail('it is forwarded'), sink, nobody);
 }
