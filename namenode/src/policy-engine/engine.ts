@@ -11,6 +11,7 @@ import {
 } from './policy-set.js';
 import type { AccessPolicyVerdict, AccessRequest } from './request.js';
 import { PolicyResourceIndex } from './resource-index.js';
+import { PolicyTimePeriods } from './time-periods.js';
 
 const BITS = Object.values(ACCESS_BITS);
 const PRIVILEGED: AccessPolicyVerdict = {
@@ -41,6 +42,8 @@ export class PolicyEngine {
   private readonly roles: ReadonlyMap<string, { readonly users: Set<string>; readonly groups: Set<string> }>;
   private readonly userGroups: ReadonlyMap<string, readonly string[]>;
   private readonly converters: Record<'user' | 'group', (name: string) => string> | undefined;
+  /** Built at its first use, which is not in `apply`. */
+  private periods: PolicyTimePeriods | undefined;
 
   constructor(set: RangerPolicySet) {
     this.set = set;
@@ -96,6 +99,12 @@ export class PolicyEngine {
       isUndecided ||= verdict === undefined && bit !== ACCESS_BITS.execute;
     }
     return isUndecided ? undefined : allowing;
+  }
+
+  /** Identifies a period around this time in which equal requests get equal verdicts. */
+  periodOf(timeMs: number): string {
+    this.periods ??= new PolicyTimePeriods(this.set);
+    return this.periods.periodOf(timeMs);
   }
 
   /** The security zone of the path. A path that matches several zones is treated as being in none. */

@@ -15,7 +15,7 @@ import type { CallDeclarations, CallTargetInode } from '../call-declaration.js';
 import { toPlainFileStatusProto } from '../proto-conversion/statuses.js';
 import { createCommandHandler, emptyResponse } from '../single-command-call.js';
 import { type CreateSnapshotDeps, createSnapshot } from './create.js';
-import { MAX_UNPAGED_DIFF_BYTES, snapshotDiffReportEntries, snapshotDiffReportPage } from './diff-reports.js';
+import { MAX_UNPAGED_DIFF_BYTES, snapshotDiffReportEntries } from './diff-reports.js';
 import type { SnapshotDiffService } from './snapshot-diffs.js';
 
 export interface DirectorySnapshotCallDeps extends CreateSnapshotDeps {
@@ -163,8 +163,8 @@ export const directorySnapshotCalls = {
     target: snapshottable,
     audit: difference,
     handler: ({ snapshotDiffs }, request, _context, caller, sink) => {
-      const { snapshotRoot: path, fromSnapshot, toSnapshot } = request;
-      snapshotDiffs.find(caller, path, fromSnapshot, toSnapshot, (found) => {
+      const { fromSnapshot, toSnapshot } = request;
+      snapshotDiffs.findAll(caller, request, (found) => {
         if (isFailure(found)) {
           sink.fail(found);
           return;
@@ -179,12 +179,10 @@ export const directorySnapshotCalls = {
     route: 'COORDINATED',
     target: snapshottable,
     audit: difference,
-    handler: ({ snapshotDiffs, config }, request, _context, caller, sink) => {
-      const { snapshotRoot: path, fromSnapshot, toSnapshot, cursor } = request;
-      snapshotDiffs.find(caller, path, fromSnapshot, toSnapshot, (found) => {
-        if (isFailure(found)) sink.fail(found);
-        else sink.reply({ diffReport: snapshotDiffReportPage(found, cursor, config.snapshots.diffPageEntries) });
-      });
-    },
+    handler: ({ snapshotDiffs, config }, request, context, caller, sink) =>
+      snapshotDiffs.findPage(caller, request, context, config.snapshots.diffPageEntries, (diffReport) => {
+        if (isFailure(diffReport)) sink.fail(diffReport);
+        else sink.reply({ diffReport });
+      }),
   },
 } satisfies CallDeclarations<DirectorySnapshotCallDeps>;

@@ -9,7 +9,13 @@ import type {
 } from '@rfs/protocol/messages';
 import type { DiffModifiedEntry } from '../../namespace/index.js';
 import { compareDiffPaths } from '../../namespace/index.js';
-import type { SnapshotDiff } from './snapshot-diffs.js';
+
+/** The changes between two states of a directory. */
+export interface SnapshotDiff {
+  readonly root: string;
+  readonly changes: readonly DiffModifiedEntry[];
+  readonly forwards: boolean;
+}
 
 type Names = readonly string[];
 
@@ -57,6 +63,11 @@ function* linesOf({ changes, forwards }: SnapshotDiff): Generator<[label: string
 
 /** The cursor of the first page, and also the cursor after the last page. */
 const ENDS: SnapshotDiffReportCursorProto = { startPath: new Uint8Array(0), index: -1 };
+
+/** True for the cursor of a page after which no other follows. */
+export function isEndCursor({ startPath, index }: SnapshotDiffReportCursorProto): boolean {
+  return startPath.length === 0 && index === ENDS.index;
+}
 
 /**
  * Returns a page with at most `limit` entries, starting at the cursor. The cursor contains the path of a change, and

@@ -55,6 +55,10 @@ export class StoredRangerPolicies implements Authorizer {
     return this.engine.decide(request);
   }
 
+  periodOf(timeMs: number): string {
+    return this.engine.periodOf(timeMs);
+  }
+
   /** Writes the header and, if it is given, the text. */
   save(writer: StoreWriter, text: Uint8Array = new Uint8Array(0)): void {
     const keys = new RowKeyBuilder();

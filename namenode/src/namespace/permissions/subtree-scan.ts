@@ -46,6 +46,7 @@ export class SubtreeAccessScan {
   private readonly isRemoval: boolean;
   /** The path of the top directory; empty for the root. */
   private readonly topPath: string;
+  private readonly top: Waiting;
   private readonly waiting: Waiting[];
   private readonly keys = new RowKeyBuilder();
   private current: Waiting | undefined;
@@ -87,7 +88,25 @@ export class SubtreeAccessScan {
       ancestors[0]?.id === RETAINED_DELETIONS_ROOT_ID ? ancestors.slice(1) : ancestors,
     );
     this.topPath = path === '/' ? '' : path;
-    this.waiting = caller.superuser ? [] : [{ directory: top, path: this.topPath, closed }];
+    this.top = { directory: top, path: this.topPath, closed };
+    this.waiting = caller.superuser ? [] : [this.top];
+  }
+
+  /**
+   * Identifies what the scan depends on, apart from the caller's identity, the authorizer's rules and the snapshot that it
+   * reads. If an earlier scan with the same fingerprint has passed, all the directories that it checked still pass.
+   */
+  fingerprint(): string {
+    const { directory, path, closed } = this.top;
+    const { authorizer } = this.tree;
+    const { call } = this.caller;
+    const circumstances = authorizer && [call.address, authorizer.periodOf(call.nowMs()), closed?.id];
+    return JSON.stringify([path, directory.id, directory.accessChangedIndex, directory.directoryCount, circumstances]);
+  }
+
+  /** Reduces a scan that has not begun to the top directory, whose decision is the one that is audited. */
+  skipDescendants(): void {
+    if (this.waiting.pop() !== undefined) this.refusal = this.check(this.top);
   }
 
   /** Checks about `budget` entries. Returns true when the scan has ended and `refusal` is final. */

@@ -13,4 +13,6 @@ export interface Authorizer {
   readonly fallsBack: boolean;
   /** Undefined means undecided. The verdict may depend only on the request. */
   decide(request: AccessRequest): AccessPolicyVerdict | undefined;
+  /** Identifies a period around this time, in ms since the epoch, in which no verdict depends on the time. */
+  periodOf(timeMs: number): string;
 }

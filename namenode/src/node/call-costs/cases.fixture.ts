@@ -77,6 +77,17 @@ const diffs = [
   },
 ];
 
+/** The second page of a large diff. Since the first page, the namespace has changed and another diff has begun. */
+function secondDiffPage(toSnapshot: string, caller: string) {
+  return (namespace: LargeNamespace): RequestOf<'getSnapshotDiffReportListing'> => {
+    const request = { snapshotRoot: '/history', fromSnapshot: 's0', toSnapshot };
+    const { cursor } = namespace.must('getSnapshotDiffReportListing', request, caller).diffReport;
+    namespace.must('setTimes', { src: '/history/changed', mtime: 1, atime: -1 });
+    namespace.must('getSnapshotDiffReportListing', { ...request, toSnapshot: 's2' }, caller);
+    return { ...request, cursor };
+  };
+}
+
 function snapshottable(namespace: LargeNamespace, snapshotRoot = namespace.directory()): string {
   namespace.must('allowSnapshot', { snapshotRoot });
   return snapshotRoot;
@@ -139,7 +150,12 @@ export const COST_CASES: { readonly [M in ClientMethod]: readonly CostCase<M>[] 
   listCorruptFileBlocks: [{ request: { path: '/' } }],
 
   getSnapshotDiffReport: diffs,
-  getSnapshotDiffReportListing: diffs,
+  getSnapshotDiffReportListing: [
+    ...diffs,
+    ...['s1', ''].flatMap((toSnapshot) =>
+      ['root', user].map((caller) => ({ request: secondDiffPage(toSnapshot, caller), user: caller })),
+    ),
+  ],
   getSnapshotListing: [{ request: { snapshotRoot: '/history' } }],
   getSnapshottableDirListing: [{ request: {}, user, scans: 'the snapshottable directories' }],
   allowSnapshot: [{ request: (namespace) => ({ snapshotRoot: namespace.fill(namespace.newPath(), 3) }) }],

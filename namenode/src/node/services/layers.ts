@@ -236,7 +236,7 @@ export function createClientLayer(
     blockIds: new NextBlockIdPredictor(machine),
     knownStorages,
     listingCache: new ListingCache(),
-    snapshotDiffs: new SnapshotDiffService(machine, scans),
+    snapshotDiffs: new SnapshotDiffService(machine, scans, clock),
     leases,
     openFileLimit: new PerUserOpenFileLimiter(machine, clock, config.openFilesPerUser),
     waits,

@@ -130,6 +130,7 @@ export class Services {
       every(2000, () => active.lostIds.check(clock.monotonicMs())),
       every(2000, () => datanodes.service.forgetRetired()),
       every(2000, () => clients.cacheMonitor.tick()),
+      every(60_000, () => clients.snapshotDiffs.expire()),
       every(tickIntervalMs, runtime.wakeBlocks),
       every(config.leaseRecheckMs, () => active.leaseMonitor.check()),
       every(1000, () => active.retention.check()),

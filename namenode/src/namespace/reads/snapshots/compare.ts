@@ -19,8 +19,10 @@ import { type RelativePathComponents, TreeAtSnapshot } from './tree-version.js';
 
 /** A requested comparison, whose steps have not run yet. */
 export interface PendingSnapshotDiff {
-  /** A cache key for the directory and the two snapshots. Undefined if one side is the current state. */
-  readonly key: string | undefined;
+  /** Identifies the directory and the two snapshots, regardless of their names. */
+  readonly key: string;
+  /** True if one side is the current state, so that the result changes with the namespace. */
+  readonly hasCurrentState: boolean;
   /** The path of the directory that the snapshots belong to. */
   readonly root: string;
   /** Undefined when there is nothing to compare. */
@@ -66,13 +68,15 @@ export function compareSnapshots(
   const fromNumber = from?.number ?? tree.snapshots.last + 1;
   const toNumber = to?.number ?? tree.snapshots.last + 1;
   const forwards = fromNumber < toNumber;
-  const key = from === undefined || to === undefined ? undefined : `${top.id} ${fromNumber} ${toNumber}`;
-  if (fromNumber === toNumber) return { key, root: pathOf(root), difference: undefined, forwards };
+  const key = `${top.id} ${from?.number} ${to?.number}`;
+  const hasCurrentState = from === undefined || to === undefined;
+  if (fromNumber === toNumber) return { key, hasCurrentState, root: pathOf(root), difference: undefined, forwards };
   const earlier = new TreeAtSnapshot(store, top.id, forwards ? from : to);
   const later = new TreeAtSnapshot(store, top.id, forwards ? to : from);
   const numbers = [Math.min(fromNumber, toNumber), Math.max(fromNumber, toNumber)] as const;
   return {
     key,
+    hasCurrentState,
     root: pathOf(root),
     difference: new SnapshotDiffComputation(store, top.id, earlier, later, ...numbers),
     forwards,
