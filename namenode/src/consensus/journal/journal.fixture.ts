@@ -34,6 +34,18 @@ export class JournalHarness {
   }
 }
 
+/** Opens the journal on a disk, and initializes a new one for the member 7. */
+export function openTestJournal(disk: SimulatedDisk, options: Partial<JournalOptions> = {}): JournalHarness {
+  const watched = new JournalHarness(disk, 1, options);
+  if (watched.journal.isNew) watched.journal.initialize(7);
+  return watched;
+}
+
+/** The path of the newest segment. */
+export function lastSegmentPath(disk: SimulatedDisk): string {
+  return `${TEST_JOURNAL_DIRECTORY}/${disk.list(TEST_JOURNAL_DIRECTORY).sort().at(-1)!}`;
+}
+
 export function testLogEntry(index: number, term: number, data: string | Uint8Array = `entry ${index}`): LogEntry {
   const bytes = typeof data === 'string' ? Buffer.from(data) : data;
   return { index: index as LogIndex, term: term as Term, kind: LogEntryKind.normal, data: bytes };
