@@ -1,16 +1,14 @@
 import { assert } from '@rfs/base/assert';
 import type { Failure } from '@rfs/base/failure';
-import type { LogIndex, Term } from '@rfs/base/ids';
-import { StoreCorruption } from '@rfs/base/store';
-import { type CommittedEntries, type CommittedRange, Journal, type JournalObserver } from '../journal/index.js';
+import type { LogIndex } from '@rfs/base/ids';
+import type { StoreCorruption } from '@rfs/base/store';
+import { Journal, type JournalObserver } from '../journal/index.js';
 import {
-  type JournalLoss,
   type LogEntry,
   type Membership,
   type MembershipChange,
   NO_PEER,
   type PeerId,
-  type PeerProgress,
   type RaftCore,
   type RaftMessage,
   type RaftSnapshotMeta,
@@ -20,8 +18,9 @@ import { HungDiskMonitor } from './disk-monitor.js';
 import { ElectionClock } from './election-clock.js';
 import { requestEntriesAsAppend } from './entry-requests.js';
 import { findJournalGap, type JournalGap } from './journal-gap.js';
+import { JournalLossTracker } from './loss-tracker.js';
+import { RaftMemberLog } from './member-log.js';
 import { LeadershipTracker } from './members/leadership.js';
-import { EMPTY_MEMBER_ROSTER, type MemberRoster } from './members/roster.js';
 import { DEFAULT_REPLICATOR_LIMITS, type ReplicatorLimits, type ReplicatorOptions } from './options.js';
 import { PendingAppends } from './pending-appends.js';
 import { PendingReads } from './pending-reads.js';
@@ -42,12 +41,8 @@ import {
   checkJournalAtStartup,
   committedEntryLost,
   createRaftCore,
-  hasOtherNamenodeIn,
   isJournalBlank,
-  isSoleVoterIn,
-  journalHasAppliedEntry,
   preloadEntriesForPeers,
-  readJournalRoster,
   resetLogToAppliedState,
 } from './start.js';
 import type { LinearizableReadSink, ProposalSink } from './types.js';
@@ -63,12 +58,13 @@ const WRITE_TIME_STEP_MS = 0.1;
  * other member. Every entry becomes durable in this member's journal, is committed, is applied, and is reported to its
  * sink, in that order.
  */
-export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, RaftSnapshotInstallTarget, JournalOwner {
+export class RaftReplicator
+  extends RaftMemberLog
+  implements JournalObserver, ApplyLoopEntrySource, RaftSnapshotInstallTarget, JournalOwner
+{
   private readonly options: ReplicatorOptions;
   private readonly limits: ReplicatorLimits;
-  private readonly journal: Journal;
-  /** Undefined until this member has a group. */
-  private core: RaftCore | undefined;
+  protected readonly journal: Journal;
   readonly loop: ApplyLoop;
   private readonly pendingAppends: PendingAppends;
   private readonly proposals: PendingProposals;
@@ -86,8 +82,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   private whenServing: (() => void) | undefined;
   private isStopped = false;
   private withdrawn = false;
-  /** True while the journal, which has lost writes, lacks the last entry of the state. */
-  private isStateAhead = false;
+  private readonly losses: JournalLossTracker;
   /** The journal's ticket that must be durable before the core begins. */
   private startTicket = 0;
   /** The other namenodes that have reported that they must not lead. */
@@ -98,6 +93,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   journalWriteMs = 0;
 
   private constructor(options: ReplicatorOptions) {
+    super();
     this.options = options;
     this.limits = { ...DEFAULT_REPLICATOR_LIMITS, ...options.limits };
     const { disk, directory, random, clock, applier, observer, defer, peers } = options;
@@ -117,6 +113,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     this.journal.verify(((options.isJournalNode === true ? commit : applier.appliedIndex) + 1) as LogIndex);
     applier.opened?.(Math.max(commit, this.journal.firstIndex - 1) as LogIndex, this.journal);
     this.loop = new ApplyLoop(applier, this, clock, defer, observer, this.limits);
+    this.losses = new JournalLossTracker(this.journal, this.loop, options);
     this.installer = new RaftSnapshotInstaller(options.transfer, this.journal, this.loop, this);
     this.initialGap = findJournalGap(this.journal, this.loop, options, (shared, index) =>
       this.installer.skipTo(this.core!, shared, index),
@@ -147,38 +144,6 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return replicator;
   }
 
-  get committedIndex(): LogIndex {
-    return this.core?.committed ?? (0 as LogIndex);
-  }
-
-  get term(): Term {
-    return this.core?.term ?? (0 as Term);
-  }
-
-  /** The leader, as far as this member knows; 0 when there is none. */
-  get leader(): PeerId {
-    return this.core?.leader ?? 0;
-  }
-
-  /** The Raft id of this member; 0 while it has none. */
-  get self(): PeerId {
-    return this.journal.owner;
-  }
-
-  /** The newest membership in the log, committed or not; undefined while this member has no group. */
-  get membership(): Membership | undefined {
-    return this.core?.membership;
-  }
-
-  get lastIndex(): LogIndex {
-    return this.core?.lastIndex ?? this.journal.lastIndex;
-  }
-
-  /** The membership in effect at `index`. The journal must still contain that index. */
-  membershipAt(index: LogIndex): Membership | undefined {
-    return this.core?.membershipAt(index);
-  }
-
   /** On a leader that has committed an entry of its own term: the last committed entry. */
   get lastOwnCommit(): RaftSnapshotMeta | undefined {
     const { core } = this;
@@ -187,22 +152,9 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     return this.leadership.serves(index) ? { index, term: core.term, membership: core.membershipAt(index) } : undefined;
   }
 
-  /** On the leader: a member's replication progress. Undefined on other members, and if `peer` is not a member. */
-  progressOf(peer: PeerId): PeerProgress | undefined {
-    return this.core?.role === 'leader' ? this.core.progressOf(peer) : undefined;
-  }
-
-  get journalBytes(): number {
-    return this.journal.sizeBytes;
-  }
-
   /** The size of the applied entries after `index`, to within one segment. */
   appliedBytesAfter(index: number): number {
     return this.journal.bytesBetween(index, this.appliedIndex);
-  }
-
-  get firstIndex(): LogIndex {
-    return this.journal.firstIndex;
   }
 
   /** True while this member leads and has applied the first entry of its term. Then it accepts proposals. */
@@ -221,11 +173,6 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   /** Defined while the state lacks entries that are damaged or missing in the journal. */
   get gap(): JournalGap | undefined {
     return this.initialGap?.isOpen ? this.initialGap : undefined;
-  }
-
-  /** See `Journal.readCommitted`. */
-  readCommitted(range: CommittedRange): CommittedEntries {
-    return this.journal.readCommitted(range);
   }
 
   /** Sets `isWithdrawn` at once. The consequences follow later, so this may be called in the middle of a read. */
@@ -248,16 +195,6 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   /** See `RaftSnapshotInstaller.repair`. */
   repairFrom(peer: PeerId): void {
     this.installer.repair(this.core!, peer);
-  }
-
-  /** Defined while the journal may lack something that this member has acknowledged. */
-  get recovery(): Pick<RaftCore, 'missingVoters' | 'acceptLoss'> | undefined {
-    return this.core?.isRecovering ? this.core : undefined;
-  }
-
-  /** The journal, for finding its damage. */
-  get journalChecks(): Pick<Journal, 'id' | 'scrub' | 'damage' | 'sealDamage'> {
-    return this.journal;
   }
 
   /** See `RaftGroup.leased`. */
@@ -284,31 +221,6 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     else if (isSoleVoter && this.appliedIndex > journal.lastIndex)
       this.startTicket = resetLogToAppliedState(journal, options.applier);
     else this.begin();
-  }
-
-  /** True when the journal is empty, so that this member has to join a group first. */
-  get mustJoin(): boolean {
-    return this.journal.memberships.length === 0;
-  }
-
-  /** True when the newest membership in the journal needs no vote of another member. */
-  get isSoleVoter(): boolean {
-    return isSoleVoterIn(this.journal);
-  }
-
-  /** See `hasOtherNamenodeIn`. */
-  get hasOtherNamenode(): boolean {
-    return hasOtherNamenodeIn(this.journal);
-  }
-
-  /** See `Journal.loss`. */
-  get loss(): JournalLoss | undefined {
-    return this.journal.loss;
-  }
-
-  /** The roster stored in the journal, also available before startup. */
-  get storedRoster(): MemberRoster {
-    return readJournalRoster(this.journal) ?? EMPTY_MEMBER_ROSTER;
   }
 
   /** Starts as the learner `id` of a group that has admitted it with `membership`, until the log has a newer one. */
@@ -386,7 +298,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
 
   /** The state machine has everything below `index` on disk, so the journal may drop it (see Retention). */
   compactBelow(index: LogIndex): void {
-    if (!this.isStateAhead && this.loop.damage === undefined) this.retention.compactBelow(index);
+    if (!this.losses.isStateAhead && this.loop.damage === undefined) this.retention.compactBelow(index);
   }
 
   /** Fails pending requests, waits for the running write, then calls `done`. No method may be called afterwards. */
@@ -487,8 +399,7 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
   private begin(joined?: Membership): void {
     const core = createRaftCore(this.journal, this.options, joined);
     this.core = core;
-    const isBehind = this.loop.damage !== undefined || this.gap !== undefined;
-    this.isStateAhead = !isBehind && !journalHasAppliedEntry(this.journal, this.options.applier);
+    this.losses.begin(this.gap !== undefined);
     if (core.isSoleVoter) core.campaign();
     this.elections?.start(core);
     this.processReady();
@@ -522,17 +433,10 @@ export class RaftReplicator implements JournalObserver, ApplyLoopEntrySource, Ra
     this.leadership.notify(this.leading, core);
   }
 
-  /** Keeps the journal's record of a loss in step with the core, and handles what a loss may leave behind. */
   private checkLoss(core: RaftCore): void {
-    const { journal } = this;
     if (this.isStopped) return;
     if (core.conflictIndex !== undefined) this.failed(committedEntryLost(core.conflictIndex, this.options.directory));
-    if (core.isRecovering && journal.loss === undefined) this.options.onLoss?.(false);
-    if (core.isRecovering !== (journal.loss !== undefined)) journal.setLoss(core.isRecovering ? 'unknown' : undefined);
-    if (!this.isStateAhead || this.isFetching || (core.isRecovering && core.applicable() < this.appliedIndex)) return;
-    this.isStateAhead = false;
-    if (!journalHasAppliedEntry(journal, this.options.applier))
-      this.loop.block(new StoreCorruption(`it holds entry ${this.appliedIndex}, which the group has lost`));
+    this.losses.update(core, this.isFetching);
   }
 
   /** Sends messages to other members. Those to this member itself are processed at once. */
