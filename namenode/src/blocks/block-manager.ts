@@ -1,5 +1,5 @@
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import { countNonEmptyDataBlocks, owningBlockId, type Redundancy } from '@rfs/protocol/erasure-coding';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import {
   type GenerationStampRange,
   HOT_STORAGE_POLICY,
@@ -8,39 +8,26 @@ import {
 } from '../namespace/index.js';
 import type { BlockMapSerializer } from './block-map-serializer.js';
 import type { BlockChangesDuringLoad } from './block-map-updater.js';
+import { BlockQueries } from './block-queries.js';
 import { type BlockManagerComponents, createBlockManagerComponents } from './components.js';
 import type { BlockManagerConfig } from './config.js';
 import type { DatanodeMessageHandler } from './datanode-message-handler.js';
 import type { ClientLocator } from './datanodes/client-locator.js';
-import type { Datanode, DatanodeStorageInfo, InternalBlockLocation } from './datanodes/datanode.js';
+import type { Datanode, DatanodeStorageInfo } from './datanodes/datanode.js';
 import type { DatanodeManager } from './datanodes/datanode-manager.js';
-import type { ReaderLocation, Topology } from './datanodes/topology.js';
+import type { Topology } from './datanodes/topology.js';
 import type { FederatedBlockPool } from './federation/federated-block-pool.js';
-import { countBlockIndices, InternalBlockCounts } from './health/internal-block-counts.js';
 import type { ReaderCorruptionReports } from './health/reader-reports.js';
-import { ReplicaCounts } from './health/replica-counts.js';
 import type { BlockChanges } from './map/block-changes.js';
-import { UNUSABLE_REPLICA_MASK } from './map/block-map.js';
 import type { BlockManagerFederationView, NamenodeStatus } from './namenode-status.js';
 import type { ParityScan } from './parity-scan/parity-scan.js';
 import type { PlacementPolicy, PlacementRequest, StoragePolicyLookup } from './placement/index.js';
-import { BalancerBlockListing, type BalancerBlocksRequest } from './queries/block-listing.js';
-import type { BlockLocations, LocationPurpose } from './queries/block-locator.js';
-import { type BlockInspection, inspectBlock, summarizeBlock } from './queries/inspection.js';
-import { ReplicaLocationScan } from './queries/location-scan.js';
 import type { BlockLossEvidence } from './queries/loss-evidence.js';
-import { type MetaSaveBlock, scanForMetaSave } from './queries/metasave-scan.js';
-import { findNewerStampReplicas, hasNewerStampReplica, type NewerStampReplicas } from './queries/newer-replicas.js';
-import { scanBlocksUnreadableIfStopped } from './queries/ok-to-stop-scan.js';
-import { clusterStats } from './queries/stats.js';
-import type { AbandonedRecovery } from './recovery/block-recovery.js';
-import type { ExpectedLocations } from './recovery/expected-locations.js';
 import type { ReplicaReportWatchers } from './reports/replica-watchers.js';
 import type { SafeMode, SafeModeInputs } from './safe-mode.js';
 import {
   type BlockRef,
   BlockState,
-  type ClusterStats,
   type DatanodeReportKind,
   type RandomSource,
   type ReplicaReportWatcher,
@@ -54,7 +41,7 @@ const LIVENESS_INTERVAL_MS = 900;
  * effects: callers pass the time in monotonic ms, and random numbers come from the given RandomSource. It starts as a
  * follower whose block map is being rebuilt.
  */
-export class BlockManager {
+export class BlockManager extends BlockQueries {
   /** Receives the events of the applied log. */
   readonly events: NamespaceBlockListener;
   readonly topology: Topology;
@@ -78,11 +65,9 @@ export class BlockManager {
     federation: undefined,
     isDeclaredLost: () => false,
   };
-  private readonly parts: BlockManagerComponents;
+  protected readonly parts: BlockManagerComponents;
   private livenessMs = Number.NEGATIVE_INFINITY;
   private redundancyMs = Number.NEGATIVE_INFINITY;
-  private readonly counts = new ReplicaCounts();
-  private readonly internalBlocks = new InternalBlockCounts();
 
   /**
    * @param policyOf returns the storage policy of a file; by default all files are HOT
@@ -94,6 +79,7 @@ export class BlockManager {
     policyOf: StoragePolicyLookup = () => HOT_STORAGE_POLICY,
     livenessChanged: (datanode: Datanode) => void = () => undefined,
   ) {
+    super();
     const { status } = this;
     const parts = createBlockManagerComponents(config, random, policyOf, livenessChanged, status, (nowMs) => {
       status.nowMs = nowMs;
@@ -284,48 +270,6 @@ export class BlockManager {
     return this.placement.chooseTargets(request, nowMs);
   }
 
-  /** Returns the locations of a block; undefined if the block is not in the map. */
-  locations(
-    block: BlockId,
-    reader: ReaderLocation | undefined,
-    purpose: LocationPurpose = 'list',
-  ): BlockLocations | undefined {
-    return this.parts.locator.of(block, reader, purpose);
-  }
-
-  /** The present generation stamp of a block; undefined if it is not in the map. */
-  stampOf(block: BlockId): GenerationStamp | undefined {
-    const slot = this.parts.map.slotOf(block);
-    return slot < 0 ? undefined : this.parts.map.stampOf(slot);
-  }
-
-  /**
-   * True when enough finalized replicas with exactly this stamp and length are known. Used by complete() and
-   * addBlock(). A block group needs as many different internal blocks as a reader does.
-   */
-  isMinimallyReplicated(block: BlockId, stamp: GenerationStamp, lengthBytes: number): boolean {
-    const { map, config } = this.parts;
-    const slot = map.slotOf(block);
-    if (slot < 0) return false;
-    const policy = map.codingOf(slot);
-    const minimum = policy === undefined ? config.minReplication : countNonEmptyDataBlocks(policy, lengthBytes);
-    const construction = map.open.get(slot);
-    if (construction === undefined) {
-      return map.stampOf(slot) === stamp && map.lengthOf(slot) === lengthBytes && this.liveReplicas(block) >= minimum;
-    }
-    let good = 0;
-    let internalBlocks = 0;
-    for (const replica of construction.reported) {
-      if (!replica.finalized || replica.stamp !== stamp || !replica.storage.datanode.alive) continue;
-      if (replica.lengthBytes !== map.internalLength(slot, replica.blockIndex, lengthBytes)) continue;
-      const ref = map.refOf(slot, replica.storage, replica.blockIndex);
-      if (ref < 0 || (map.flagsAt(slot, ref) & UNUSABLE_REPLICA_MASK) !== 0) continue;
-      good++;
-      if (replica.lengthBytes > 0) internalBlocks |= 1 << replica.blockIndex;
-    }
-    return (policy === undefined ? good : countBlockIndices(internalBlocks)) >= minimum;
-  }
-
   /**
    * True if a committed block has not yet reached its minimum replication. Always true while the map is being rebuilt.
    */
@@ -333,56 +277,10 @@ export class BlockManager {
     return this.status.rebuilding || this.parts.map.count(BlockState.COMMITTED) > 0;
   }
 
-  /** Everything that is known about a block, for operators; undefined for a block that is not in the map. */
-  inspect(block: BlockId): BlockInspection | undefined {
-    return inspectBlock(this.parts, block);
-  }
-
-  newerReplicas(block: BlockId): NewerStampReplicas | undefined {
-    return findNewerStampReplicas(this.parts, block);
-  }
-
-  hasNewerReplica(block: BlockId): boolean {
-    return hasNewerStampReplica(this.parts, block);
-  }
-
   /** If this node later deletes the replicas because the block was removed, they go to the replica trash. */
   trashOnRemoval(block: BlockId): void {
     const slot = this.parts.map.slotOf(block);
     if (slot >= 0) this.parts.deleter.trashOnRemoval(slot);
-  }
-
-  /** Finds the replicas of many blocks. `known` has the volumes that the receiver of the results already knows. */
-  scanLocations(blocks: Float64Array, known: Map<number, DatanodeStorageInfo>): ReplicaLocationScan {
-    return new ReplicaLocationScan(this.parts.map, blocks, known);
-  }
-
-  /** The first eight bytes of the block's BLAKE3 digest in hexadecimal; undefined when no datanode has reported it. */
-  digestOf(block: BlockId): string | undefined {
-    return this.parts.digests.formatDigest(this.parts.map.slotOf(block));
-  }
-
-  list(request: BalancerBlocksRequest): BalancerBlockListing {
-    return new BalancerBlockListing(this.parts, request);
-  }
-
-  /** The file that the block or internal block belongs to; undefined for a block that is not in the map. */
-  ownerOf(block: BlockId): InodeId | undefined {
-    const { map } = this.parts;
-    const slot = map.slotOf(owningBlockId(block));
-    return slot < 0 ? undefined : map.inodeOf(slot);
-  }
-
-  summaryOf(block: BlockId): ReturnType<typeof summarizeBlock> {
-    return summarizeBlock(this.parts, block);
-  }
-
-  get blockCount(): number {
-    return this.parts.map.size;
-  }
-
-  get missingBlocks(): number {
-    return this.parts.repairs.stats().missingBlocks;
   }
 
   /** True when this node leads and has checked every block. Before that, the counts of missing blocks are too low. */
@@ -405,76 +303,10 @@ export class BlockManager {
     return this.status.populating && !this.safeMode.startup;
   }
 
-  /**
-   * Checks `count` slots of the map from `from` on (0 at first). Calls `visit` with each block that has no good
-   * replica, and its owner, until `visit` returns false. Returns the slot where the next call continues, or -1 at the
-   * end. A slot stays valid for later calls, but blocks that are added in between may be missed.
-   */
-  scanMissing(from: number, count: number, visit: (owner: InodeId, block: BlockId) => boolean): number {
-    const { map, repairs } = this.parts;
-    const end = Math.min(map.highSlot, from + count);
-    for (let slot = from; slot < end; slot++) {
-      if (!map.inUse(slot) || !repairs.isMissing(slot)) continue;
-      if (!visit(map.inodeOf(slot), map.idOf(slot))) return slot + 1;
-    }
-    return end < map.highSlot ? end : -1;
-  }
-
-  /** Like `scanMissing`, but finds the blocks that metaSave lists: those with pending work or corrupt replicas. */
-  scanForMetaSave(from: number, count: number, visit: (block: MetaSaveBlock) => void): number {
-    return scanForMetaSave(this.parts, from, count, visit);
-  }
-
-  /** Like `scanMissing`, but finds the blocks that would become unreadable if these datanodes stopped now. */
-  scanAtRisk(stopping: ReadonlySet<Datanode>, from: number, count: number, visit: (owner: InodeId) => void): number {
-    return scanBlocksUnreadableIfStopped(this.parts, stopping, from, count, visit);
-  }
-
-  /** The number of live replicas; for a block group, the number of distinct live internal blocks. */
-  liveReplicas(block: BlockId): number {
-    const { map } = this.parts;
-    const slot = map.slotOf(block);
-    if (slot < 0) return 0;
-    if (map.isGroup(slot)) return countBlockIndices(this.internalBlocks.count(map, slot).live);
-    return this.counts.count(map, slot).live;
-  }
-
-  /** Live storages that should have a replica of a block under construction. */
-  recoveryLocations(block: BlockId): InternalBlockLocation[] {
-    const slot = this.parts.map.slotOf(block);
-    const construction = slot < 0 ? undefined : this.parts.map.open.get(slot);
-    return construction === undefined ? [] : this.parts.recovery.internalBlocks(slot, construction);
-  }
-
-  /** The datanodes that may have data of an incomplete block, in addition to those that have reported it. */
-  expectedLocations(block: BlockId): ExpectedLocations {
-    return this.parts.recovery.expectedLocations(block);
-  }
-
-  /** See `BlockRecovery.isLongestReplica`. */
-  isLongestReplica(replica: BlockRef, datanodeUuid: string): boolean {
-    return this.parts.recovery.isLongestReplica(replica, datanodeUuid);
-  }
-
-  /** True while datanodes may be running a recovery of the block that this leader started. */
-  isRecovering(block: BlockId, nowMs: number): boolean {
-    return this.parts.recovery.isUnderWay(block, nowMs);
-  }
-
   /** The files whose block recovery must be restarted, because it failed or was started by another leader. */
   recoveriesToRepeat(nowMs: number): InodeId[] {
     this.status.nowMs = nowMs;
     return this.parts.recovery.toRepeat(nowMs);
-  }
-
-  /** See `BlockRecovery.givenUp`. */
-  isRecoveryGivenUp(block: BlockId): boolean {
-    return this.parts.recovery.givenUp(block) !== undefined;
-  }
-
-  /** See `BlockRecovery.withoutDatanodes`. */
-  recoveriesWithoutDatanodes(): AbandonedRecovery[] {
-    return this.parts.recovery.withoutDatanodes();
   }
 
   /** Calls `watcher` for every finalized replica of the block, until `unwatch` is called. */
@@ -530,14 +362,6 @@ export class BlockManager {
 
   datanodeReport(kind: DatanodeReportKind): Datanode[] {
     return this.datanodes.report(kind);
-  }
-
-  stats(nowMs: number): ClusterStats {
-    return clusterStats(this.parts, nowMs);
-  }
-
-  mapBytes(): number {
-    return this.parts.map.byteLength();
   }
 
   private beginRedundancyInterval(nowMs: number): void {
