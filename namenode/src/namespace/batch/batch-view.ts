@@ -1,14 +1,8 @@
 import { assert } from '@rfs/base/assert';
-import { ByteReader, ByteWriter } from '@rfs/base/bytes';
-import {
-  type BlockId,
-  type GenerationStamp,
-  type InodeId,
-  LAST_RESERVED_BLOCK_ID,
-  nextIdForNameservice,
-} from '@rfs/base/ids';
+import { ByteWriter } from '@rfs/base/bytes';
+import { type BlockId, type GenerationStamp, type InodeId, nextIdForNameservice } from '@rfs/base/ids';
 import type { StoreWriter } from '@rfs/base/store';
-import { blockGroupId, isStriped, type Redundancy } from '@rfs/protocol/erasure-coding';
+import type { Redundancy } from '@rfs/protocol/erasure-coding';
 import type { BlockEventBuffer } from '../block-events/event-buffer.js';
 import type { StorageRef } from '../block-events/events.js';
 import { ChangeFeed } from '../change-feed/change-feed.js';
@@ -27,24 +21,20 @@ import type { OpenFileLeaseIndex } from '../leases/leases.js';
 import type { FederationState } from '../mounts/federation.js';
 import { MetaRowId, TablePrefix } from '../rows/keys.js';
 import type { NamespaceLimits } from '../rows/limits.js';
-import type { BlockRow, ClusterIdentityRow, NamespaceStateRow, OpenFileRow, StoredOpenFile } from '../rows/records.js';
+import type { ClusterIdentityRow, NamespaceStateRow } from '../rows/records.js';
 import {
-  decodeBlockRow,
-  decodeOpenFile,
-  encodeBlockRow,
   encodeDetachedInode,
   encodeInode,
   encodeInodeIndex,
   encodeNewDirectory,
-  encodeOpenFile,
   encodeStateRow,
-  StoredBlockState,
 } from '../rows/records.js';
-import type { SnapshotQuotaOwner } from '../snapshots/quota-owner.js';
 import { SnapshotQuotaMark, snapshotQuotaMarkOf } from '../snapshots/quota-owner.js';
 import type { InodeTree } from '../tree/tree.js';
 import { invalidateSubtreePermissionChecks, recordDescendantPathDepth } from './ancestor-bookkeeping.js';
+import { BatchBlockRows } from './block-rows.js';
 import { SnapshotCopyOnWrite } from './copy-on-write.js';
+import { BatchOpenFileRows } from './open-file-rows.js';
 import { adjustSnapshotEntryUsage, snapshotQuotaOwnerOf, transferSnapshotBlockQuota } from './snapshot-usage.js';
 
 /**
@@ -69,8 +59,9 @@ export class NamespaceBatchView {
   readonly copyOnWrite: SnapshotCopyOnWrite;
   /** Records the changes for consumers of the change feed. */
   readonly feed = new ChangeFeed(this);
+  readonly blocks = new BatchBlockRows(this);
+  readonly openFiles = new BatchOpenFileRows(this);
   private readonly row = new ByteWriter(1024);
-  private readonly reader = new ByteReader(new Uint8Array(0));
   private readonly dirty: Directory[] = [];
   private transaction: StoreWriter | null = null;
 
@@ -140,79 +131,12 @@ export class NamespaceBatchView {
     else this.writer.put(key, value);
   }
 
-  // Blocks
+  // Ids
 
-  block(inode: number, index: number): BlockRow | undefined {
-    const value = this.tree.store.get(this.tree.keys.block(inode, index));
-    if (value === undefined) return undefined;
-    this.reader.reset(value);
-    return decodeBlockRow(this.reader);
-  }
-
-  /** Writes a block row. `seen` are the snapshots that must still see the old row, or its absence. */
-  putBlock(file: File, index: number, block: BlockRow, seen: readonly SnapshotSpan[]): void {
-    this.changes++;
-    this.row.reset();
-    encodeBlockRow(this.row, block);
-    const key = this.tree.keys.block(file.id, index);
-    if (seen.length > 0) this.copyOnWrite.preserve(this.writer, key, seen, this.writer.get(key) === undefined);
-    this.writer.put(key, this.row.written());
-  }
-
-  /** Deletes the row of a block that now belongs to another file. */
-  deleteBlock(inode: number, index: number): void {
-    this.changes++;
-    this.writer.delete(this.tree.keys.block(inode, index));
-  }
-
-  /**
-   * Removes a block from a file, and from the namespace unless a snapshot in `seen` still has it. Returns true if a
-   * snapshot keeps the block; `quotaOwner` then determines which quotas count it.
-   */
-  removeBlock(
-    inode: number,
-    index: number,
-    block: BlockRow,
-    seen: readonly SnapshotSpan[],
-    redundancy: Redundancy,
-    quotaOwner: SnapshotQuotaOwner,
-  ): boolean {
-    this.changes++;
-    const key = this.tree.keys.block(inode, index);
-    const isKept = this.copyOnWrite.preserveRemovedBlock(this.writer, key, inode, redundancy, block, seen, quotaOwner);
-    this.writer.delete(key);
-    if (!isKept) this.freeBlock(block.id);
-    else if (block.state === StoredBlockState.COMMITTED)
-      this.events.blockCompleted(block.id, block.stamp, block.lengthBytes);
-    return isKept;
-  }
-
-  /** Frees a block that no file or snapshot references any more, so that its replicas are deleted. */
-  freeBlock(block: BlockId): void {
-    const { snapshots, keys } = this.tree;
-    assert(this.state.blockCount > 0, 'more blocks are freed than the namespace has');
-    assert(
-      snapshots.idle || this.writer.get(keys.ofInode(TablePrefix.SNAPSHOT_BLOCKS, block)) === undefined,
-      'a block that a snapshot has is freed',
-    );
-    this.changes++;
-    this.state.blockCount--;
-    this.events.blockRemoved(block);
-  }
-
-  /** The id and stamp of a new block or block group. Blocks and block groups share one id counter. */
-  newBlock(redundancy: Redundancy): BlockRow {
-    this.state.blockCount++;
-    const block = this.reserveBlock();
-    if (isStriped(redundancy)) block.id = blockGroupId(block.id - LAST_RESERVED_BLOCK_ID);
-    return block;
-  }
-
-  /** The id and stamp of a block that is not counted until it belongs to a file. */
-  reserveBlock(): BlockRow {
-    const { state } = this;
-    state.lastBlockId = this.nextId(state.lastBlockId);
-    return { id: state.lastBlockId as BlockId, stamp: this.newStamp(), lengthBytes: 0, state: 0 };
+  /** Blocks and block groups share this counter. */
+  newBlockId(): BlockId {
+    this.state.lastBlockId = this.nextId(this.state.lastBlockId);
+    return this.state.lastBlockId as BlockId;
   }
 
   newStamp(): GenerationStamp {
@@ -236,53 +160,6 @@ export class NamespaceBatchView {
     federation.save(this.writer, this.tree.federation);
     this.tree.federation = federation;
     this.tree.use(this.writer);
-  }
-
-  // Open files
-
-  openFile(inode: number): StoredOpenFile | undefined {
-    const value = this.tree.store.get(this.tree.keys.ofInode(TablePrefix.OPEN_FILES, inode));
-    if (value === undefined) return undefined;
-    this.reader.reset(value);
-    return decodeOpenFile(this.reader);
-  }
-
-  putOpenFile(inode: InodeId, open: OpenFileRow): void {
-    const { idle, last } = this.tree.snapshots;
-    this.writeOpenFile(inode, open, idle ? 0 : (this.openFile(inode)?.frozenUpTo ?? last));
-  }
-
-  /**
-   * The newest snapshot from which a change of this file's blocks must be hidden. The namenode does not know the length
-   * of an open file. As in HDFS, a snapshot taken while the file was open therefore sees later writes, until the file
-   * is closed, moved, deleted or has its attributes changed (INodeFile.recordModification). A snapshot that captures
-   * open files does not (HDFS-11402).
-   */
-  frozenUpTo(file: File): number {
-    const { snapshots } = this.tree;
-    const open = snapshots.idle || !file.underConstruction ? undefined : this.openFile(file.id);
-    if (open === undefined) return snapshots.last;
-    return Math.max(open.frozenUpTo, snapshots.newestCapturing(this.copyOnWrite.visibilityOf(file).anywhere));
-  }
-
-  /** Hides later writes to an open file from the snapshots up to the number `upTo`. */
-  private freeze(file: File, upTo: number): void {
-    const open = this.tree.snapshots.idle || !file.underConstruction ? undefined : this.openFile(file.id);
-    if (open !== undefined && open.frozenUpTo < upTo) this.writeOpenFile(file.id, open, upTo);
-  }
-
-  private writeOpenFile(inode: InodeId, open: OpenFileRow, frozenUpTo: number): void {
-    this.changes++;
-    this.row.reset();
-    encodeOpenFile(this.row, open, frozenUpTo);
-    this.writer.put(this.tree.keys.ofInode(TablePrefix.OPEN_FILES, inode), this.row.written());
-    this.leases.set(inode, open.holder);
-  }
-
-  deleteOpenFile(inode: InodeId): void {
-    this.changes++;
-    this.writer.delete(this.tree.keys.ofInode(TablePrefix.OPEN_FILES, inode));
-    this.leases.remove(inode);
   }
 
   // Names
@@ -587,7 +464,7 @@ export class NamespaceBatchView {
   }
 
   private putInode(inode: Inode, frozenUpTo = this.tree.snapshots.last): void {
-    if (inode.kind === InodeKind.FILE) this.freeze(inode, frozenUpTo);
+    if (inode.kind === InodeKind.FILE) this.openFiles.freeze(inode, frozenUpTo);
     this.changes++;
     this.row.reset();
     encodeInode(this.row, inode);

@@ -75,7 +75,7 @@ export class BulkTreeWriter {
     this.view.state.blockCount += blocks.length;
     if (writer === null) return;
     file.flags |= InodeFlag.UNDER_CONSTRUCTION;
-    this.view.putOpenFile(file.id, toOpenFileRow(writer));
+    this.view.openFiles.put(file.id, toOpenFileRow(writer));
   }
 
   private encoded(inode: Inode): Uint8Array {

@@ -39,12 +39,12 @@ export function applyImportedFileChange(view: NamespaceBatchView, file: File, ch
   file.atimeMs = change.atimeMs ?? file.atimeMs;
   if (writer === null && file.underConstruction) {
     file.flags &= ~InodeFlag.UNDER_CONSTRUCTION;
-    view.deleteOpenFile(file.id);
+    view.openFiles.delete(file.id);
   }
-  const open = writer ? view.openFile(file.id) : undefined;
+  const open = writer ? view.openFiles.get(file.id) : undefined;
   if (writer) file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   edit.finish();
-  if (writer) view.putOpenFile(file.id, { ...(open ?? toOpenFileRow(writer)), ...writer });
+  if (writer) view.openFiles.put(file.id, { ...(open ?? toOpenFileRow(writer)), ...writer });
 }
 
 function setBlocks(
@@ -57,7 +57,7 @@ function setBlocks(
   assert(from >= 0 && from <= file.blockCount, 'the blocks of a file have a gap');
   let kept = 0;
   for (const block of blocks) {
-    const before = from + kept < file.blockCount ? (view.block(file.id, from + kept) as BlockRow) : undefined;
+    const before = from + kept < file.blockCount ? (view.blocks.get(file.id, from + kept) as BlockRow) : undefined;
     if (before?.id !== block.id) break;
     const isSame = before.stamp === block.stamp && before.lengthBytes === block.lengthBytes;
     if (!isSame || before.state !== block.state) edit.replace(from + kept, before, block);
@@ -77,7 +77,7 @@ function setBlocks(
 function cutTo(view: NamespaceBatchView, file: File, edit: FileBlockEditor, blockCount: number): void {
   while (file.blockCount > blockCount) {
     const last = blockFromEnd(view.tree, file, 1) as BlockRow;
-    const isCopied = last.state === StoredBlockState.UNDER_RECOVERY && (view.openFile(file.id)?.copyId ?? 0) !== 0;
+    const isCopied = last.state === StoredBlockState.UNDER_RECOVERY && (view.openFiles.get(file.id)?.copyId ?? 0) !== 0;
     const whole = isCopied ? { ...last, state: StoredBlockState.COMPLETE } : last;
     if (isCopied) edit.replace(file.blockCount - 1, last, whole);
     edit.removeLast(whole);
@@ -119,7 +119,7 @@ export function applyImportedTruncation(view: NamespaceBatchView, file: File, tr
   edit.replace(file.blockCount - 1, last, cut);
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   const recovery = { recoveryStamp: recovered.stamp, truncateBytes, excessBytes, copyId };
-  view.putOpenFile(file.id, { ...toOpenFileRow(truncation.writer), ...recovery });
+  view.openFiles.put(file.id, { ...toOpenFileRow(truncation.writer), ...recovery });
   edit.finish();
 }
 

@@ -13,7 +13,7 @@ export interface Snapshot {
   readonly name: string;
   /** The highest inode id when the snapshot was taken. Inodes with higher ids are not in the snapshot. */
   readonly lastInodeId: number;
-  /** Whether the snapshot captures open files as they were when it was taken; see `NamespaceBatchView.frozenUpTo`. */
+  /** Whether the snapshot captures open files as they were when it was taken; see `BatchOpenFileRows.frozenUpTo`. */
   readonly capturesOpenFiles: boolean;
   /** The row of the directory's own inode at that time. */
   readonly row: Uint8Array;

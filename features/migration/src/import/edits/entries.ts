@@ -100,7 +100,7 @@ export const fileAndDirectoryOpHandlers: EditOpHandlers<
     const blocks = rowsOf(replay, file, logged, true);
     const last = blocks.at(-1);
     // This op does not change the state of the last block that it names.
-    const before = last && replay.loader.view.block(file.id, blocks.length - 1);
+    const before = last && replay.loader.view.blocks.get(file.id, blocks.length - 1);
     if (last !== undefined && before?.id === last.id) last.state = before.state;
     replay.loader.write(file, { blocks });
   },
@@ -117,9 +117,9 @@ export const fileAndDirectoryOpHandlers: EditOpHandlers<
   },
   REASSIGN_LEASE: ({ path, newHolder: holder }, replay) => {
     const file = fileAt(replay, path);
-    const open = replay.loader.view.openFile(file.id);
+    const open = replay.loader.view.openFiles.get(file.id);
     if (open === undefined) throw new MalformedBytes(`${path} is not open`);
-    replay.loader.view.putOpenFile(file.id, { ...open, holder });
+    replay.loader.view.openFiles.put(file.id, { ...open, holder });
   },
 };
 
@@ -170,7 +170,7 @@ function append(
 }
 
 function lastBlockOf({ loader }: EditReplayContext, file: File): BlockRow | undefined {
-  return file.blockCount === 0 ? undefined : loader.view.block(file.id, file.blockCount - 1);
+  return file.blockCount === 0 ? undefined : loader.view.blocks.get(file.id, file.blockCount - 1);
 }
 
 function rowsOf(

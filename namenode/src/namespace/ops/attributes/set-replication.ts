@@ -59,7 +59,7 @@ function setReplication(context: NamespaceOpContext, command: SetReplicationComm
   view.saveFileUsage(file, before);
   view.feed.replicationSet(file);
   for (let index = 0; index < file.blockCount; index++) {
-    view.events.replicationChanged((view.block(file.id, index) as BlockRow).id, replication);
+    view.events.replicationChanged((view.blocks.get(file.id, index) as BlockRow).id, replication);
   }
   return true;
 }

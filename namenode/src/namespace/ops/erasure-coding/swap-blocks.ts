@@ -94,15 +94,15 @@ interface Content {
 
 function takeContent(view: NamespaceBatchView, file: File): Content {
   const { redundancy, blockSizeBytes, blockCount, parityBytes } = file;
-  const blocks = Array.from({ length: blockCount }, (_, index) => view.block(file.id, index) as BlockRow);
-  for (let index = 0; index < blockCount; index++) view.deleteBlock(file.id, index);
+  const blocks = Array.from({ length: blockCount }, (_, index) => view.blocks.get(file.id, index) as BlockRow);
+  for (let index = 0; index < blockCount; index++) view.blocks.delete(file.id, index);
   return { layout: { redundancy, blockSizeBytes, blockCount, parityBytes }, blocks };
 }
 
 function putContent(view: NamespaceBatchView, file: File, { layout, blocks }: Content): void {
   Object.assign(file, layout);
   for (const [index, block] of blocks.entries()) {
-    view.putBlock(file, index, block, NO_SNAPSHOT_SPANS);
+    view.blocks.put(file, index, block, NO_SNAPSHOT_SPANS);
     view.events.blockMoved(block.id, file.id, file.redundancy);
   }
 }

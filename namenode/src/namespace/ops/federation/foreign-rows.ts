@@ -52,12 +52,12 @@ export function removeForeignRows(view: NamespaceBatchView, parent: number, inod
   if (inode.underConstruction) {
     const copy = (openFileRow(view.tree, id)?.copyId ?? 0) as BlockId;
     if (copy > 0) view.events.blockReleased(copy, id);
-    view.deleteOpenFile(id);
+    view.openFiles.delete(id);
   }
   for (let index = 0; index < inode.blockCount; index++) {
-    const block = view.block(id, index);
+    const block = view.blocks.get(id, index);
     if (block === undefined) continue;
-    view.deleteBlock(id, index);
+    view.blocks.delete(id, index);
     view.state.blockCount--;
     view.events.blockReleased(block.id, id);
   }

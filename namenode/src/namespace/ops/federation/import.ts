@@ -278,10 +278,10 @@ class Staging {
     const storageAt = (position: number): StorageRef => this.storages[position] as StorageRef;
     const open = openFile && decodeOpenFile(new ByteReader(openFile));
     const expected = open?.expected.map(storageAt) ?? [];
-    if (open !== undefined) view.putOpenFile(file.id, { ...open, expected: view.internStorages(expected) });
+    if (open !== undefined) view.openFiles.put(file.id, { ...open, expected: view.internStorages(expected) });
     for (const [index, { row, replicas, progress, contents }] of blocks.entries()) {
       const block = decodeBlockRow(new ByteReader(row));
-      view.putBlock(file, index, block, NO_SNAPSHOT_SPANS);
+      view.blocks.put(file, index, block, NO_SNAPSHOT_SPANS);
       view.state.blockCount++;
       const imported = {
         ...block,

@@ -49,6 +49,6 @@ function abandonBlock(context: NamespaceOpContext, command: AbandonBlockCommand)
   const edit = new FileBlockEditor(view, file);
   edit.removeLast(last);
   edit.finish();
-  view.putOpenFile(file.id, { ...open, expected: [], recoveryStamp: 0 });
+  view.openFiles.put(file.id, { ...open, expected: [], recoveryStamp: 0 });
   return true;
 }

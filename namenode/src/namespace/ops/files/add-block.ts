@@ -94,11 +94,11 @@ function addBlock(context: NamespaceOpContext, command: AddBlockCommand): Alloca
     edit.commit(file.blockCount - 1, last, length, hasMinReplication(command.minimal, last, length));
   }
   const offsetBytes = file.lengthBytes;
-  const block = view.newBlock(file.redundancy);
+  const block = view.blocks.allocate(file.redundancy);
   edit.append(block);
   edit.finish();
   const expected = view.internStorages(command.targets);
-  view.putOpenFile(file.id, { ...requireOpenFileRow(view, file), expected, recoveryStamp: 0 });
+  view.openFiles.put(file.id, { ...requireOpenFileRow(view, file), expected, recoveryStamp: 0 });
   view.events.blockAllocated(block.id, block.stamp, file.id, file.redundancy, command.targets);
   return allocated(file, block, offsetBytes, command.targets);
 }
@@ -134,7 +134,7 @@ function repeat(
   }
   const open = requireOpenFileRow(view, file);
   if (open.expected.length > 0) return allocated(file, last, file.lengthBytes, view.storages(open.expected));
-  view.putOpenFile(file.id, { ...open, expected: view.internStorages(command.targets) });
+  view.openFiles.put(file.id, { ...open, expected: view.internStorages(command.targets) });
   view.events.blockReopened(last.id, last.stamp, last.lengthBytes, command.targets);
   return allocated(file, last, file.lengthBytes, command.targets);
 }

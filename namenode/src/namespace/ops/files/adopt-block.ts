@@ -41,7 +41,7 @@ export function reopenWithNewerBlock(
   edit.finish();
   view.events.blockReopened(last.id, stamp as GenerationStamp, lengthBytes, reported);
   view.feed.appended(file, false);
-  view.putOpenFile(file.id, {
+  view.openFiles.put(file.id, {
     holder: newHolder,
     user: caller.user,
     clientMachine,

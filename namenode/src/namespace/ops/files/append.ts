@@ -116,7 +116,7 @@ function append(context: NamespaceOpContext, command: AppendCommand): FileOpened
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
   edit.finish();
   view.feed.appended(file, inNewBlock);
-  view.putOpenFile(file.id, {
+  view.openFiles.put(file.id, {
     holder: clientName,
     user: context.caller.user,
     clientMachine: context.clientMachine,

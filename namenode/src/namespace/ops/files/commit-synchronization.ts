@@ -51,7 +51,7 @@ function commitBlockSynchronization(
     return command.deleteBlock ? true : failure('IOException', `Block (=${text}) not found`);
   }
   const last = blockFromEnd(view.tree, file, 1);
-  const open = file.underConstruction ? view.openFile(file.id) : undefined;
+  const open = file.underConstruction ? view.openFiles.get(file.id) : undefined;
   if (open === undefined || last === undefined || last.state === StoredBlockState.COMPLETE) return true;
   if (last.id !== command.block.blockId) {
     return command.deleteBlock ? true : failure('IOException', `Block (=${text}) not found`);
@@ -86,7 +86,7 @@ function commitBlockSynchronization(
     edit.close();
   } else {
     const expected = command.deleteBlock ? [] : view.internStorages(command.storages);
-    view.putOpenFile(file.id, { ...open, expected, recoveryStamp: 0, truncateBytes: -1, excessBytes: 0, copyId: 0 });
+    view.openFiles.put(file.id, { ...open, expected, recoveryStamp: 0, truncateBytes: -1, excessBytes: 0, copyId: 0 });
   }
   edit.finish();
   return true;

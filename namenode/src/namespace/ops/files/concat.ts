@@ -185,10 +185,10 @@ export function concatFileBlocks(view: NamespaceBatchView, target: File, source:
   const { blockCount, lengthBytes, reservedBytes, parityBytes } = source;
   view.unlink(source);
   for (let index = 0; index < blockCount; index++) {
-    const block = view.block(source.id, index);
+    const block = view.blocks.get(source.id, index);
     if (block === undefined) continue;
-    view.deleteBlock(source.id, index);
-    view.putBlock(
+    view.blocks.delete(source.id, index);
+    view.blocks.put(
       target,
       target.blockCount++,
       { ...block, state: StoredBlockState.COMPLETE },

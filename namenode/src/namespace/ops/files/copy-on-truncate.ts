@@ -26,7 +26,7 @@ export function isLastBlockInSnapshot({ tree, copyOnWrite }: NamespaceBatchView,
  * Allocates the target block of a copy-on-truncate. Its stamp is also the stamp of the recovery that copies the bytes.
  */
 export function allocateTruncateCopy(view: NamespaceBatchView, file: File): BlockRow {
-  const copy = view.reserveBlock();
+  const copy = view.blocks.reserve();
   view.events.blockAllocated(copy.id, copy.stamp, file.id, file.replication, []);
   return copy;
 }
@@ -66,12 +66,12 @@ export function commitTruncateCopy(
 /** Abandons the copy-on-truncate of a file that is being deleted. The snapshots in `seen` keep the original block. */
 export function abandonTruncateCopy(view: NamespaceBatchView, file: File, seen: readonly SnapshotSpan[]): void {
   const last = file.blockCount - 1;
-  const whole = last < 0 ? undefined : view.block(file.id, last);
+  const whole = last < 0 ? undefined : view.blocks.get(file.id, last);
   // PERF: the row of the open file is only read for a block that may have a copy.
   if (whole?.state !== StoredBlockState.UNDER_RECOVERY) return;
-  const copyId = view.openFile(file.id)?.copyId ?? 0;
+  const copyId = view.openFiles.get(file.id)?.copyId ?? 0;
   if (copyId === 0) return;
   view.events.blockRemoved(copyId as BlockId);
   view.events.blockCompleted(whole.id, whole.stamp, whole.lengthBytes);
-  view.putBlock(file, last, { ...whole, state: StoredBlockState.COMPLETE }, seen);
+  view.blocks.put(file, last, { ...whole, state: StoredBlockState.COMPLETE }, seen);
 }

@@ -130,7 +130,7 @@ function create(context: NamespaceOpContext, command: CreateCommand): FileStatus
   view.save(file);
   view.feed.created(file, (command.flags & CreateFlag.OVERWRITE) !== 0, path.last !== undefined);
   if (inherited !== undefined) view.feed.aclSet(file, inherited.stored, FeedEventFlag.INHERITED);
-  view.putOpenFile(file.id, {
+  view.openFiles.put(file.id, {
     holder: command.clientName,
     user: context.caller.user,
     clientMachine: context.clientMachine,

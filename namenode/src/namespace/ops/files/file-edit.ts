@@ -23,7 +23,7 @@ export class FileBlockEditor {
     this.view = view;
     this.file = file;
     this.before = new FileQuotaUsage(file);
-    this.frozenUpTo = view.frozenUpTo(file);
+    this.frozenUpTo = view.openFiles.frozenUpTo(file);
     this.frozen = snapshotSpansUpTo(view.copyOnWrite.visibilityOf(file).anywhere, this.frozenUpTo);
   }
 
@@ -32,12 +32,12 @@ export class FileBlockEditor {
     addToFileTotals(this.file, before, -1);
     addToFileTotals(this.file, after, 1);
     this.newest = after.id;
-    this.view.putBlock(this.file, index, after, this.frozen);
+    this.view.blocks.put(this.file, index, after, this.frozen);
   }
 
   append(block: BlockRow): void {
     addToFileTotals(this.file, block, 1);
-    this.view.putBlock(this.file, this.file.blockCount++, block, this.frozen);
+    this.view.blocks.put(this.file, this.file.blockCount++, block, this.frozen);
   }
 
   /** Removes the last block. `block` is its row. */
@@ -45,14 +45,14 @@ export class FileBlockEditor {
     addToFileTotals(this.file, block, -1);
     const { view, file, frozen: seen } = this;
     const quotaOwner = snapshotQuotaOwnerOf(view, file, seen);
-    const isKept = view.removeBlock(file.id, --file.blockCount, block, seen, file.redundancy, quotaOwner);
+    const isKept = view.blocks.remove(file.id, --file.blockCount, block, seen, file.redundancy, quotaOwner);
     if (isKept) adjustSnapshotBlockUsage(view, quotaOwner, block, file.redundancy, 1);
   }
 
   /** Removes the last block from the file, so that another file can take it. No snapshot may reference the block. */
   releaseLast(block: BlockRow): void {
     addToFileTotals(this.file, block, -1);
-    this.view.deleteBlock(this.file.id, --this.file.blockCount);
+    this.view.blocks.delete(this.file.id, --this.file.blockCount);
   }
 
   /**
@@ -71,7 +71,7 @@ export class FileBlockEditor {
     this.file.flags &= ~InodeFlag.UNDER_CONSTRUCTION;
     this.file.mtimeMs = this.view.state.timeMs;
     this.closed = true;
-    this.view.deleteOpenFile(this.file.id);
+    this.view.openFiles.delete(this.file.id);
   }
 
   finish(): void {

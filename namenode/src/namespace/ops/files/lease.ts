@@ -24,7 +24,7 @@ export function checkLease(
 
 /** The open-file row of a file whose lease was checked. */
 export function requireOpenFileRow(view: NamespaceBatchView, file: File): OpenFileRow {
-  const open = view.openFile(file.id);
+  const open = view.openFiles.get(file.id);
   assert(open !== undefined, `the file ${file.id} has a lease and no row of open files`);
   return open;
 }
@@ -67,7 +67,7 @@ export function checkFileNotOpenForWrite(
   expiredHolder: string | undefined,
 ): Refusal | undefined {
   if ((file.flags & InodeFlag.UNDER_CONSTRUCTION) === 0) return undefined;
-  const open = view.openFile(file.id);
+  const open = view.openFiles.get(file.id);
   const text = (why: string): string => formatLeaseConflictMessage(operation, path, holder, machine, why);
   if (open === undefined) {
     return failure('AlreadyBeingCreatedException', text('the file is under construction but no leases found.'));
@@ -78,7 +78,7 @@ export function checkFileNotOpenForWrite(
   if (open.holder === expiredHolder) {
     return failure('RecoveryInProgressException', text('lease recovery is in progress. Try again later.'));
   }
-  const last = file.blockCount > 0 ? view.block(file.id, file.blockCount - 1) : undefined;
+  const last = file.blockCount > 0 ? view.blocks.get(file.id, file.blockCount - 1) : undefined;
   if (last?.state === StoredBlockState.UNDER_RECOVERY) {
     return failure(
       'RecoveryInProgressException',

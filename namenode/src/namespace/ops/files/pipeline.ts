@@ -113,7 +113,7 @@ function updatePipeline(context: NamespaceOpContext, command: UpdatePipelineComm
   const updated = { ...last, stamp, lengthBytes: Math.max(lengthBytes, last.lengthBytes) };
   edit.replace(file.blockCount - 1, last, updated);
   edit.finish();
-  view.putOpenFile(file.id, { ...open, expected: view.internStorages(command.storages) });
+  view.openFiles.put(file.id, { ...open, expected: view.internStorages(command.storages) });
   view.events.blockReopened(last.id, stamp, updated.lengthBytes, command.storages);
   return true;
 }
@@ -143,7 +143,7 @@ function checkBlockBeingWritten(
     const state = last.id === block.blockId ? STATE_NAMES[last.state] : 'COMPLETE';
     return failure('IOException', `Unexpected BlockUCState: ${text} is ${state} but not UNDER_CONSTRUCTION`);
   }
-  const open = file.underConstruction ? view.openFile(file.id) : undefined;
+  const open = file.underConstruction ? view.openFiles.get(file.id) : undefined;
   if (open === undefined) {
     return failure(
       'IOException',

@@ -91,13 +91,13 @@ function recover(
   const holder = command.newHolder ?? open.holder;
   const user = holder === open.holder ? open.user : caller.user;
   if (command.startRecovery === false) {
-    if (holder !== open.holder) view.putOpenFile(file.id, { ...open, holder, user });
+    if (holder !== open.holder) view.openFiles.put(file.id, { ...open, holder, user });
     return false;
   }
   const copy = reallocateTruncateCopy(view, file, open);
   const recoveryStamp = copy?.stamp ?? view.newStamp();
   edit.replace(file.blockCount - 1, last, { ...last, state: StoredBlockState.UNDER_RECOVERY });
-  view.putOpenFile(file.id, { ...open, holder, user, expected, recoveryStamp, copyId: copy?.id ?? 0 });
+  view.openFiles.put(file.id, { ...open, holder, user, expected, recoveryStamp, copyId: copy?.id ?? 0 });
   const { id, stamp, lengthBytes } = last;
   const storages = view.storages(expected);
   const { truncateBytes } = open;
@@ -124,7 +124,7 @@ function findFile(
     if (refusal !== undefined) return refusal;
     const inode = view.tree.byIdOrRetained(command.inodeId ?? 0);
     if (inode?.kind !== InodeKind.FILE || !inode.underConstruction) return true;
-    const open = view.openFile(inode.id);
+    const open = view.openFiles.get(inode.id);
     return open === undefined ? true : { file: inode, open };
   }
   const refusal = checkSafeMode(context, 'Cannot recover the lease of ', command.path);
@@ -136,7 +136,7 @@ function findFile(
   if (last.kind !== InodeKind.FILE) return failure('FileNotFoundException', `Path is not a file: ${path.text}`);
   const invalid = command.adopted && reopenWithNewerBlock(context, command, command.adopted, last);
   if (invalid !== undefined) return invalid;
-  const open = last.underConstruction ? view.openFile(last.id) : undefined;
+  const open = last.underConstruction ? view.openFiles.get(last.id) : undefined;
   if (open === undefined) return true;
   return checkAccess(view.tree, caller, path, Access.WRITE) ?? { file: last, open };
 }

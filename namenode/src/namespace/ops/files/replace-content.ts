@@ -96,7 +96,7 @@ function formerFile(view: NamespaceBatchView, file: File, id: InodeId): FormerFi
   const copy = new File(id, parent, name, mode, owner, group, mtimeMs, atimeMs, redundancy, blockSizeBytes);
   return {
     file: Object.assign(copy, file, { id, flags: 0 }),
-    blocks: Array.from({ length: file.blockCount }, (_, index) => view.block(file.id, index) as BlockRow),
+    blocks: Array.from({ length: file.blockCount }, (_, index) => view.blocks.get(file.id, index) as BlockRow),
     acl: aclOf(view.tree, file).entries,
     xattrs: xattrsOf(view.tree, file).map((xattr) => ({ ...xattr, value: Uint8Array.from(xattr.value) })),
   };
@@ -110,7 +110,7 @@ function retain({ view, caller }: NamespaceOpContext, { file, blocks, acl, xattr
   putXAttrs(view, file, xattrs);
   view.save(file);
   for (const [index, block] of blocks.entries()) {
-    view.putBlock(file, index, block, NO_SNAPSHOT_SPANS);
+    view.blocks.put(file, index, block, NO_SNAPSHOT_SPANS);
     view.events.blockMoved(block.id, file.id, file.redundancy);
   }
 }

@@ -90,7 +90,7 @@ function alreadyCutting(
   const { view } = context;
   if (!file.underConstruction) return undefined;
   const last = blockFromEnd(view.tree, file, 1);
-  const open = view.openFile(file.id);
+  const open = view.openFiles.get(file.id);
   if (last?.state !== StoredBlockState.UNDER_RECOVERY || open === undefined || open.truncateBytes < 0) return undefined;
   if (command.newLengthBytes === file.lengthBytes - last.lengthBytes + open.truncateBytes) return false;
   const machine = context.clientMachine;
@@ -111,7 +111,7 @@ function whereToCut(
 ): { index: number; keepBytes: number; block: BlockRow | undefined } {
   let end = file.lengthBytes;
   for (let index = file.blockCount - 1; index >= 0; index--) {
-    const block = view.block(file.id, index) as BlockRow;
+    const block = view.blocks.get(file.id, index) as BlockRow;
     const start = end - block.lengthBytes;
     if (newLength === end) return { index: index + 1, keepBytes: 0, block: undefined };
     if (newLength > start) return { index, keepBytes: newLength - start, block };
@@ -132,7 +132,7 @@ function checkCutBlock(
   }
   let freed = 0;
   for (let index = file.blockCount - 1; index >= 0; index--) {
-    const row = view.block(file.id, index) as BlockRow;
+    const row = view.blocks.get(file.id, index) as BlockRow;
     if (row.id === block.id) break;
     freed += row.lengthBytes;
   }
@@ -153,7 +153,7 @@ function startCut(
   const lengthBytes = copy === undefined ? keepBytes : block.lengthBytes;
   edit.replace(file.blockCount - 1, block, { ...block, lengthBytes, state: StoredBlockState.UNDER_RECOVERY });
   file.flags |= InodeFlag.UNDER_CONSTRUCTION;
-  view.putOpenFile(file.id, {
+  view.openFiles.put(file.id, {
     holder: command.clientName,
     user: caller.user,
     clientMachine,

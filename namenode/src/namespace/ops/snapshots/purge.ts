@@ -84,7 +84,7 @@ function release(view: NamespaceBatchView, key: Uint8Array, kept: SnapshotRowVer
   const block = blockIdInRow(kept.value) as BlockId;
   const others = [older, oldestRowVersion(writer, key, number + 1)];
   if (others.some((other) => blockIdInRow(other?.value) === block)) return;
-  if (dropSnapshotBlock(view, block)) view.freeBlock(block);
+  if (dropSnapshotBlock(view, block)) view.blocks.free(block);
 }
 
 /**

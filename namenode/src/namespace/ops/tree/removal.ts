@@ -90,7 +90,7 @@ export function removeFileRows(
 ): void {
   if ((file.flags & InodeFlag.UNDER_CONSTRUCTION) !== 0) {
     abandonTruncateCopy(view, file, seen);
-    view.deleteOpenFile(file.id);
+    view.openFiles.delete(file.id);
   }
   if (quotaOwner === NO_SNAPSHOT_QUOTA_OWNER && seen.length > 0)
     transferSnapshotBlockQuota(view, file.id, NO_SNAPSHOT_QUOTA_OWNER);
@@ -114,9 +114,9 @@ export function removeBlock(
   redundancy: Redundancy,
   quotaOwner: SnapshotQuotaOwner,
 ): void {
-  const block = view.block(inode, index);
+  const block = view.blocks.get(inode, index);
   if (block === undefined) return;
-  const isKept = view.removeBlock(inode, index, block, seen, redundancy, quotaOwner);
+  const isKept = view.blocks.remove(inode, index, block, seen, redundancy, quotaOwner);
   if (isKept) adjustSnapshotBlockUsage(view, quotaOwner, block, redundancy, 1);
 }
 
