@@ -1,6 +1,12 @@
 // Decides where a call is served: locally, locally after waiting for a state id, or at the leader.
 
-export { type CallQueueSettings, type CallQueueUsage, FairCallQueue, readUserRateLimits } from './call-queue/index.js';
+export {
+  type CallQueueSettings,
+  type CallQueueUsage,
+  FairCallQueue,
+  MAX_WINDOW_MS,
+  readUserRateLimits,
+} from './call-queue/index.js';
 export {
   type CallStageName,
   type CallStages,
@@ -11,7 +17,14 @@ export {
   NAMESERVICE_STAGES,
   RPC_STAGES,
 } from './call-stages.js';
-export { adminCalls, allCallDeclarations, callTraitsOf, isMutatingRoute, type ScatterGatherMethod } from './calls.js';
+export {
+  adminCalls,
+  allCallDeclarations,
+  callTraitsOf,
+  isMutatingRoute,
+  needsLeader,
+  type ScatterGatherMethod,
+} from './calls.js';
 export { forwardedCallMessage, forwardProtocol } from './forward-protocol.js';
 export { ForwardedCallHandler } from './forwarded-calls.js';
 export { HedgedCallDeduplicator, receivingNamenodeId } from './hedging/index.js';
