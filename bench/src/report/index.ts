@@ -2,4 +2,3 @@ export { Comparison, isDuration, type RoundResults, resultsTable, resultsToJson 
 export { formatFigure, formatRounds, median } from './figures.js';
 export { renderLineChart } from './line-chart.js';
 export { markdownTable } from './markdown.js';
-export { renderSpeedupChart, type SpeedupGroup } from './speedup-chart.js';

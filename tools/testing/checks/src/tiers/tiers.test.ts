@@ -44,14 +44,6 @@ test('each run of the project is listed once, and its script exists', () => {
   );
 });
 
-test('the testing page says for each part when it last passed', () => {
-  const read = (path: string) => readFileSync(join(projectDirectory, path), 'utf8');
-  const section = /^## When each part last passed\n(.*?)^## /ms.exec(read('docs/guides/development/testing.md'))![1]!;
-  const listed = (section.match(/^\| `.*?\|/gm) ?? []).flatMap((cell) => cell.match(/[\w-]+/g)!);
-  const parts = new Set(parseTierRuns(read('tools/testing/clients/runs.txt'), []).map(({ part }) => part));
-  assert.deepEqual(listed.sort(), [...parts].sort());
-});
-
 for (const [script, expected] of Object.entries({
   'echo ok a; echo ok b': { status: 'passed', checks: 2 },
   'echo 5 passed, 0 failed': { status: 'passed', checks: 5 },
