@@ -24,9 +24,9 @@ import { BOOLEAN_REPLY_CODEC, REPLY_NOT_CACHED } from '../commands/reply-codecs.
 import { Directory } from '../inodes/inode.js';
 import { FederationState } from '../mounts/federation.js';
 import { MetaRowId } from '../rows/keys.js';
-import { encodeNamespaceLimits, namespaceLimitsFromCommand } from '../rows/limits.js';
+import { encodeNamespaceLimits } from '../rows/limits.js';
 import { type ClusterIdentityRow, encodeClusterIdentityRow } from '../rows/records.js';
-import { FIRST_LOG_VERSION, SAFE_DEFAULTS_LOG_VERSION } from '../rows/versions.js';
+import { SAFE_DEFAULTS_LOG_VERSION } from '../rows/versions.js';
 import { recordOpenFilesAtRestore, skipIdsAfterRestore } from './restore.js';
 import { revokeTokens } from './tokens.js';
 
@@ -65,10 +65,10 @@ export const bootstrapCommands = {
       checkLimitRange(c.minReplication) ??
       checkLimitRange(c.maxReplication) ??
       sizeRange(c.accessTimePrecisionMs) ??
-      sizeRange(c.eventBytes ?? 0) ??
-      sizeRange(c.eventMs ?? 0) ??
-      sizeRange(c.deleteRetentionMs ?? 0) ??
-      checkEcPolicyNameLength(c.defaultEcPolicy?.length ?? 0),
+      sizeRange(c.eventBytes) ??
+      sizeRange(c.eventMs) ??
+      sizeRange(c.deleteRetentionMs) ??
+      checkEcPolicyNameLength(c.defaultEcPolicy.length),
     footprint: () => EMPTY_COMMAND_FOOTPRINT,
     reply: REPLY_NOT_CACHED,
     apply: configure,
@@ -94,7 +94,7 @@ function bootstrap(context: NamespaceOpContext, command: BootstrapCommand): Clus
     ...(command.cTime !== undefined && { cTime: command.cTime }),
   };
   view.identity = identity;
-  raiseVersion(context, { version: command.version ?? FIRST_LOG_VERSION });
+  raiseVersion(context, { version: command.version });
   view.feed.start();
   const row = new ByteWriter(256);
   encodeClusterIdentityRow(row, identity);
@@ -135,7 +135,7 @@ function skipIds(
 
 /** Sets the limits for the operations from the next command on. */
 function configure({ view }: NamespaceOpContext, command: ConfigureCommand): true {
-  view.limits = namespaceLimitsFromCommand(command);
+  view.limits = command;
   const row = new ByteWriter(64);
   encodeNamespaceLimits(row, view.limits);
   view.writer.put(view.tree.keys.meta(MetaRowId.LIMITS), row.written());

@@ -1,6 +1,5 @@
 import { ByteReader, type ByteWriter } from '@rfs/base/bytes';
 import type { StoreReader } from '@rfs/base/store';
-import type { ConfigureCommand } from '../../generated/command.js';
 import { MetaRowId, RowKeyBuilder } from './keys.js';
 
 /**
@@ -61,15 +60,6 @@ export const DEFAULT_NAMESPACE_LIMITS: NamespaceLimits = {
   defaultEcPolicy: 'RS-6-3-1024k',
   deleteRetentionMs: 0,
 };
-
-/** The limits that a command sets. */
-export function namespaceLimitsFromCommand(command: ConfigureCommand): NamespaceLimits {
-  const { protectedDirectories = '', protectedSubdirectories = false, ownersSetQuota = false } = command;
-  const { eventBytes = DEFAULT_NAMESPACE_LIMITS.eventBytes, eventMs = DEFAULT_NAMESPACE_LIMITS.eventMs } = command;
-  const { defaultEcPolicy = DEFAULT_NAMESPACE_LIMITS.defaultEcPolicy, deleteRetentionMs = 0 } = command;
-  const optional = { protectedDirectories, protectedSubdirectories, ownersSetQuota, eventBytes, eventMs };
-  return { ...command, ...optional, defaultEcPolicy, deleteRetentionMs };
-}
 
 export function encodeNamespaceLimits(writer: ByteWriter, limits: NamespaceLimits): void {
   writer.uint8(limits.permissionsEnabled ? 1 : 0);
