@@ -15,7 +15,7 @@ export interface RaftMemberInfo {
   readonly rpc: string;
   /** host:port of its HTTP port. */
   readonly http: string;
-  /** host:port where the other members connect to it. Absent in entries that are older than the member port. */
+  /** host:port where the other members connect to it. `peerAddress` has the default. */
   readonly peer?: string | undefined;
   /** The member stays a learner: it serves reads, and never votes. */
   readonly isReader?: boolean | undefined;
@@ -68,8 +68,7 @@ export interface RaftGroup {
    */
   readonly incarnation?: IncarnationProto | undefined;
   /**
-   * On the leader: the newest log version that a member's release supports. 0 if the release is too old to report it;
-   * undefined if the member does not respond.
+   * On the leader: the newest log version that a member's release supports. Undefined if the member does not respond.
    */
   knownVersion(member: PeerId): number | undefined;
   /**
