@@ -25,8 +25,8 @@ export default defineConfig({
   themeConfig: {
     nav: [
       { text: 'All pages', link: '/docs/', activeMatch: '^/docs/$' },
-      { text: 'Get started', link: '/docs/tutorials/first-cluster' },
-      { text: 'Emergency', link: '/docs/guides/emergencies/checklist' },
+      { text: 'Get started', link: '/docs/start/first-cluster' },
+      { text: 'Emergency', link: '/docs/recover/checklist' },
     ],
     sidebar: sidebar(),
     outline: [2, 3],

@@ -10,16 +10,12 @@ export function pageOnSite(path: string): string {
 
 /** The headings and entries of docs/README.md. Groups are closed until one of their pages is shown. */
 export function sidebar(): DefaultTheme.SidebarItem[] {
-  const parts: DefaultTheme.SidebarItem[] = [];
-  let items: DefaultTheme.SidebarItem[] = [];
+  const groups: DefaultTheme.SidebarItem[] = [];
   for (const line of readFileSync(new URL('../../README.md', import.meta.url), 'utf8').split('\n')) {
-    const [, level, text] = /^(##|###) (.*)/.exec(line) ?? [];
+    if (line.startsWith('## ')) groups.push({ text: line.slice(3), items: [], collapsed: true });
     const entry = parseDocsIndexEntry(line);
-    if (entry !== undefined) items.push({ text: entry.title, link: pageOnSite(join('/docs', entry.target)) });
-    if (level === undefined) continue;
-    items = [];
-    if (level === '##') parts.push({ text, items, collapsed: false });
-    else parts.at(-1)?.items?.push({ text, items, collapsed: true });
+    if (entry !== undefined)
+      groups.at(-1)?.items?.push({ text: entry.title, link: pageOnSite(join('/docs', entry.target)) });
   }
-  return parts;
+  return groups;
 }

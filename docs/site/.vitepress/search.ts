@@ -22,7 +22,7 @@ export const search: DefaultTheme.Config['search'] = {
           // The sections of the configuration are so long that they have nearly every word.
           if (id.includes('/configuration.')) return term.includes('.') ? 2 : 0.4;
           // Most readers want to do something, and few want to know how it is built.
-          return /\/(explanation(?!\/scaling)|development|formats|bench|tools)\//.test(id) ? 0.4 : 1;
+          return /\/(contributing|bench|tools)\/|\/performance\/(?!planning|index)/.test(id) ? 0.4 : 1;
         },
       },
     },
