@@ -141,7 +141,7 @@ export function differentialTests({ fs }: ClusterUnderTest): void {
   });
 
   test("the allowed differences are the rows of the guide's table", () => {
-    const [, section = ''] = readFileSync(join(PACKAGE_DIRECTORY, '../docs/guides/clients/node.md'), 'utf8').split(
+    const [, section = ''] = readFileSync(join(PACKAGE_DIRECTORY, '../docs/use/node.md'), 'utf8').split(
       '## Differences from node:fs',
     );
     const [, ...rows] = [...section.matchAll(/^\| (.*?) \|/gm)].map(([, subject]) => subject);

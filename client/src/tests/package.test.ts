@@ -7,10 +7,10 @@ import { renderApiReference } from './api-reference.fixture.js';
 import { PACKAGE_DIRECTORY } from './target.fixture.js';
 
 const REFERENCE = '../docs/reference/node-client.md';
-const GUIDE = '../docs/guides/clients/node.md';
+const GUIDE = '../docs/use/node.md';
 const HEAD = `# API of rfs-hdfs-client
 
-This page is generated from the docstrings in \`client/src\`. [The guide](../guides/clients/node.md) has examples, and
+This page is generated from the docstrings in \`client/src\`. [The guide](../use/node.md) has examples, and
 the differences from \`node:fs\`.
 
 `;

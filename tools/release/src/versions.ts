@@ -5,8 +5,8 @@ const PLACES: readonly (readonly [path: string, pattern: RegExp])[] = [
   ['common/base/src/metrics/version.ts', /RFS_VERSION = '(.+)'/g],
   // The chart takes the tag of the image from appVersion.
   ['docker/helm/Chart.yaml', /^(?:version|appVersion): (.+)/gm],
-  ['docs/guides/operations/kubernetes.md', /\/rfs:(\S+)/g],
-  ['docs/tutorials/three-machines.md', /rfs-hdfs-(\S+)\.tgz/g],
+  ['docs/start/kubernetes.md', /\/rfs:(\S+)/g],
+  ['docs/start/three-machines.md', /rfs-hdfs-(\S+)\.tgz/g],
 ];
 
 /**

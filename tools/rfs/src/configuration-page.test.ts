@@ -24,46 +24,48 @@ This page is generated from the option tables in \`common/base/src/config/option
 
 A value can be set in several places. The first of these that has it wins: a flag, \`-D key=value\`, an environment
 variable, \`hdfs-site.xml\`, \`core-site.xml\` (both in the directory given by \`--conf\` or \`HADOOP_CONF_DIR\`), the default.
-The files are [read as Hadoop reads them](site-files.md).
+The files are [read as Hadoop reads them](compatibility.md#site-files).
 Where HDFS has a key for a setting, rfs uses the same key, and its old names work too. When a value is bad or contradicts
 another one, the process does not start. The error names the key, the value, where it was set, and what is expected. The
 end of this page explains how rfs treats the other keys of HDFS.
 
+Each setting is listed once, under the processes that read it. A journal node reads the settings of a namenode, and the client is
+\`rfs fs\` or any other command. The balancer and the S3 gateway also read the settings of the client. The KMS and the S3 gateway
+read those for TLS, and the KMS those for logins and groups.
+
 `;
 
-/** The settings that most operators need, by their purpose. */
-const ESSENTIAL = {
-  'Default file system': 'fs.defaultFS',
-  'Nameservice name': 'dfs.nameservices',
-  'Namenodes of the nameservice': 'dfs.ha.namenodes',
-  'Namenode RPC address': 'dfs.namenode.rpc-address',
-  'Console and WebHDFS address': 'dfs.namenode.http-address',
-  'Namenode directories': 'dfs.namenode.name.dir',
-  'Datanode directories': 'dfs.datanode.data.dir',
-  'Replication factor of new files': 'dfs.replication',
-  'Block size of new files': 'dfs.blocksize',
-  'Space reserved on each datanode disk': 'dfs.datanode.du.reserved',
-  'Disk failures that a datanode tolerates': 'dfs.datanode.failed.volumes.tolerated',
-  'Sync files when they are closed': 'dfs.datanode.synconclose',
-  'Rack mapping script': 'net.topology.script.file.name',
-  'Datanodes to decommission': 'dfs.hosts.exclude',
-  'Trash retention, in minutes': 'fs.trash.interval',
-  'Undelete retention': 'rfs.delete.retention',
-  'Directory for scheduled backups': 'rfs.backup.dir',
-  'Authentication method': 'hadoop.security.authentication',
-  'Group of superusers': 'dfs.permissions.superusergroup',
-  'Audit log file': 'rfs.audit.file',
-};
+/** The settings that most operators need. */
+const ESSENTIAL = [
+  'fs.defaultFS',
+  'dfs.nameservices',
+  'dfs.ha.namenodes',
+  'dfs.namenode.rpc-address',
+  'dfs.namenode.http-address',
+  'dfs.namenode.name.dir',
+  'dfs.datanode.data.dir',
+  'dfs.replication',
+  'dfs.blocksize',
+  'dfs.datanode.du.reserved',
+  'dfs.datanode.failed.volumes.tolerated',
+  'dfs.datanode.synconclose',
+  'net.topology.script.file.name',
+  'dfs.hosts.exclude',
+  'fs.trash.interval',
+  'rfs.delete.retention',
+  'rfs.backup.dir',
+  'hadoop.security.authentication',
+  'dfs.permissions.superusergroup',
+  'rfs.audit.file',
+];
 
 function essentialSettings(): string {
   const options = [namenodeOptions, settingsOfFeatures(FEATURES), datanodeOptions].flatMap((table) =>
     Object.values(table),
   );
-  const rows = Object.entries(ESSENTIAL).map(([purpose, key]) => {
-    const { defaultText } = options.find((option) => option.key === key) ?? assert.fail(`${key} is not a setting`);
-    return `| ${purpose} | \`${key}\` | ${defaultText ? `\`${defaultText}\`` : ''} |\n`;
-  });
-  return `## Essential settings\n\nMost clusters need only these settings. The later sections describe all settings.\n\n| purpose | key | default |\n|---|---|---|\n${rows.join('')}\n`;
+  const known = new Set(options.map(({ key }) => key));
+  for (const key of ESSENTIAL) assert.ok(known.has(key), `${key} is not a setting`);
+  return `## Essential settings\n\nMost clusters need only these: ${ESSENTIAL.map((key) => `\`${key}\``).join(', ')}.\n\n`;
 }
 
 test('docs/reference/configuration.md is up to date with the tables', () => {
@@ -71,20 +73,12 @@ test('docs/reference/configuration.md is up to date with the tables', () => {
     HEAD +
     essentialSettings() +
     renderConfigDocs([
-      {
-        title: 'Namenode and journal node',
-        intro: 'Read by `rfs namenode`.',
-        table: { ...namenodeOptions, ...settingsOfFeatures(FEATURES) },
-      },
-      { title: 'Datanode', intro: 'Read by `rfs datanode`.', table: datanodeOptions },
-      { title: 'Client', intro: 'Read by `rfs fs` and the other commands.', table: clientOptions },
-      { title: 'Balancer', intro: 'Read by `rfs balancer`, besides the keys of a client.', table: balancerOptions },
-      { title: 'KMS', intro: 'Read by `rfs kms`, besides the keys for logins, TLS and groups.', table: kmsOptions },
-      {
-        title: 'S3 gateway',
-        intro: 'Read by `rfs s3`, besides the keys of a client and those for TLS.',
-        table: s3Options,
-      },
+      { name: 'namenode', table: { ...namenodeOptions, ...settingsOfFeatures(FEATURES) } },
+      { name: 'datanode', table: datanodeOptions },
+      { name: 'client', table: clientOptions },
+      { name: 'balancer', table: balancerOptions },
+      { name: 'KMS', table: kmsOptions },
+      { name: 'S3 gateway', table: s3Options },
     ]) +
     `\n${renderUnusedSettingsPage()}`;
   if (process.env.UPDATE === '1') writeFileSync(PAGE, page);

@@ -8,6 +8,7 @@ import { runCapturingOutput } from '@rfs/cli/commands/run-command.fixture';
 import { COMMANDS, dispatchCommand } from './program/index.js';
 
 const ROOT = join(import.meta.dirname, '../../..');
+const GUIDE_DIRECTORIES = ['start', 'use', 'data', 'operate', 'secure', 'migrate', 'recover'];
 
 const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
 const captures = (text: string, pattern: RegExp): string[] => Array.from(text.matchAll(pattern), (match) => match[1]!);
@@ -17,7 +18,7 @@ const ROWS = Array.from(
   read('docs/reference/stability.md').matchAll(/^\|(.*)\| (stable|beta|experimental) \|(.*)\|(.*)\|$/gm),
   ([, feature, level, commands, evidence]) => ({
     level,
-    guides: captures(feature!, /\(\.\.\/guides\/(.*?)\)/g),
+    guides: captures(feature!, /\(\.\.\/(.*?)\)/g),
     commands: captures(commands!, /`([^` ,]+)`/g),
     subcommands: captures(commands!, /`(\w+ -\w+)`/g),
     scripts: captures(evidence!, /`(.*?)`/g),
@@ -48,17 +49,16 @@ test('the help shows the level of each command and subcommand that is not stable
 });
 
 test('the guides mark exactly the features that stability.md lists as not stable', () => {
-  const pages = readdirSync(join(ROOT, 'docs/guides'), { recursive: true, encoding: 'utf8' });
+  const pages = GUIDE_DIRECTORIES.flatMap((directory) =>
+    readdirSync(join(ROOT, 'docs', directory)).map((name) => `${directory}/${name}`),
+  );
   const marks = pages
     .filter((page) => page.endsWith('.md'))
     .flatMap((page) =>
-      Array.from(
-        read(`docs/guides/${page}`).matchAll(/^(#+) (.*)\n\nStability: \[(\w+)\]/gm),
-        ([, depth, heading, level]) => {
-          const anchor = depth === '#' ? '' : `#${heading!.toLowerCase().replaceAll(' ', '-')}`;
-          return `${page}${anchor}: ${level}`;
-        },
-      ),
+      Array.from(read(`docs/${page}`).matchAll(/^(#+) (.*)\n\nStability: \[(\w+)\]/gm), ([, depth, heading, level]) => {
+        const anchor = depth === '#' ? '' : `#${heading!.toLowerCase().replaceAll(' ', '-')}`;
+        return `${page}${anchor}: ${level}`;
+      }),
     );
   const listed = MARKED.flatMap(({ guides, level }) => guides.map((guide) => `${guide}: ${level}`));
   assert.deepEqual(marks.sort(), listed.sort());

@@ -8,8 +8,8 @@ const PAGE = new URL('../../../docs/reference/metrics.md', import.meta.url);
 const INTRO = `# Metrics
 
 Each daemon serves its metrics at \`/metrics\` on its HTTP port, in Prometheus's format. Dashboards and alerts are in
-\`docker/grafana\` and \`docker/prometheus\`. HDFS's own beans are at \`/jmx\`. A remote store adds [its own](../guides/clusters/stores.md#monitor-the-store),
-and so do [backups](../guides/emergencies/disaster-recovery.md#scheduled-backups) and [access policies](../guides/security/ranger.md#when-policies-cannot-be-loaded).
+\`docker/grafana\` and \`docker/prometheus\`. HDFS's own beans are at \`/jmx\`. A remote store adds [its own](../operate/stores.md#monitor-the-store),
+and so do [backups](../recover/disaster-recovery.md#scheduled-backups) and [access policies](../secure/ranger.md#when-policies-cannot-be-loaded).
 
 This page is generated from a running cluster: \`UPDATE=1 node --test tools/testing/dist/metrics.ci.test.js\`.
 `;

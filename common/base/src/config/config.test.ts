@@ -377,14 +377,28 @@ test('values written as XML are read back unchanged', () => {
 });
 
 test('the configuration reference lists every option by key, with its flag and environment variable', () => {
-  const page = renderConfigDocs([{ title: 'Things', intro: 'All of them.', table }]);
-  assert.match(page, /^## Things\n\nAll of them\.\n\n\| key \|/);
+  const page = renderConfigDocs([{ name: 'namenode', table }]);
+  assert.match(page, /^## Settings of the namenode\n\n\| key \|/);
   assert.deepEqual(
     [...page.matchAll(/^\| `(x\.\w+)`/gm)].map((match) => match[1]),
     ['x.count', 'x.directory', 'x.name'],
   );
   assert.match(page, /\| `x\.count` \| `3` \| an integer from 1 to 9 \| A count\. \(flag `--count`\) \|/);
   assert.match(page, /flag `--name`, environment `X_NAME`, per node as/);
+});
+
+test('the configuration reference has one row for a key that several kinds of process read', () => {
+  const render = (fallback: string) => {
+    const count = defineOption({ key: 'x.count', type: table.count.type, default: fallback, help: 'A limit.' });
+    return renderConfigDocs([
+      { name: 'namenode', table },
+      { name: 'datanode', table: { count } },
+    ]);
+  };
+  const [own = '', shared = ''] = render('3').split('## Settings of the namenode and datanode\n');
+  assert.doesNotMatch(own, /x\.count/);
+  assert.match(shared, /\| A count\. For the datanode: A limit\. \(flag `--count` on the namenode\) \|\n$/);
+  assert.throws(() => render('4'), /declare x\.count with different defaults/);
 });
 
 test('an option with a <name> in its key has one value for each name that is configured', () => {

@@ -8,8 +8,8 @@ const SETTING =
 
 test('the guide, the tutorial, the containers and the chart have the client settings of rfs up', () => {
   for (const paths of [
-    ['docs/guides/clients/configuration.md'],
-    ['docs/tutorials/three-machines.md'],
+    ['docs/use/clients.md'],
+    ['docs/start/three-machines.md'],
     ['docker/conf/core-site.xml', 'docker/conf/hdfs-site.xml'],
     ['docker/helm/templates/_settings.tpl'],
   ]) {

@@ -35,7 +35,7 @@ test('every page is in an index', () => {
 
 test('the messages that the guides for operators quote are in the code, so that they can be found in a log', () => {
   const code = project.files.map(({ test, withStrings }) => (test ? '' : withStrings)).join('\n');
-  const guides = pages.filter(([path]) => /^docs\/guides\/(emergencies|operations)\//.test(path));
+  const guides = pages.filter(([path]) => /^docs\/(recover|operate)\//.test(path));
   // At least four words without numbers: others are names, or contain values.
   const quotes = guides.flatMap(([path, text]) =>
     [...text.replace(/\s+/g, ' ').matchAll(/ \(?"([a-z]+(?: [a-z;,]+){3,})"/g)].map(([, quote]) => ({ path, quote })),

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the commands at the top of docs/guides/clusters/migration.md, and those of its rollback, on one namenode and one
+# Runs the commands at the top of docs/migrate/from-hdfs.md, and those of its rollback, on one namenode and one
 # datanode of Apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/daemons_lib.sh"
@@ -16,7 +16,7 @@ hadoop_xml "fs.defaultFS=hdfs://127.0.0.1:$(free_port)" "dfs.namenode.http-addre
   "dfs.datanode.ipc.address=127.0.0.1:$(free_port)" | tee conf/core-site.xml > conf/hdfs-site.xml
 
 # commands HEADING: the first block of commands below that heading. The additional namenodes are left out.
-commands() { awk -v heading="$1" 'index($0, heading) == 1 { on = 1 } on && /additional namenode/ { exit } on && /^    / { found = 1; print; next } found { exit }' "$project/docs/guides/clusters/migration.md"; }
+commands() { awk -v heading="$1" 'index($0, heading) == 1 { on = 1 } on && /additional namenode/ { exit } on && /^    / { found = 1; print; next } found { exit }' "$project/docs/migrate/from-hdfs.md" "$project/docs/migrate/rollback.md"; }
 
 # follow HEADING: daemons run in the background, and the next command waits until they serve
 follow() {
@@ -42,5 +42,5 @@ echo apache | "$rfs" fs -put - /file
 follow '# Migrate from'
 same "$("$rfs" adopt --json | grep -c finalized)" 1 "the cluster has moved in"
 echo rfs | "$rfs" fs -appendToFile - /file
-follow '## Roll back'
+follow '# Roll back'
 same "$(fs -cat /file | paste -sd' ') $(grep -c 'storageType=NAME_NODE$' name/current/VERSION)" "apache rfs 1" "Apache has all changes again"

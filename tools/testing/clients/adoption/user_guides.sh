@@ -6,8 +6,8 @@ UP_OPTIONS=--no-flight start_cluster 3
 cd "$work"
 echo a,b > report.csv
 
-page=data/common-tasks.md
-grep '^    rfs ' "$project/docs/guides/$page" > commands || wrong "$page has no commands"
+page=use/shell.md
+grep '^    rfs ' "$project/docs/$page" > commands || wrong "$page has no commands"
 PATH=$(dirname "$rfs"):$PATH bash -ex commands > said 2>&1 || wrong "$page: $(tail said)"
 ok "the commands of $page"
 same "$("$rfs" fs -stat %r /data/report.csv) $("$rfs" fs -cat /data/restored.csv)" "2 a,b" "the replication has changed, and the file is restored"
@@ -15,7 +15,7 @@ same "$("$rfs" fs -stat %r /data/report.csv) $("$rfs" fs -cat /data/restored.csv
 "$rfs" fs -mkdir -p /user/ann
 "$rfs" fs -chown ann /user/ann
 address=${WEB#http://}
-code_of docs/guides/clients/python.md python |
+code_of docs/use/python.md python |
   sed "s/namenode:9870/$address/; s/\"namenode\", port=9870/\"${address%:*}\", port=${address##*:}/" > examples.py
-"$python" examples.py 2> said || wrong "clients/python.md: $(tail -n 20 said)"
-same "$("$rfs" fs -stat %u /user/ann/trips.parquet)" ann "the examples of clients/python.md"
+"$python" examples.py 2> said || wrong "use/python.md: $(tail -n 20 said)"
+same "$("$rfs" fs -stat %u /user/ann/trips.parquet)" ann "the examples of use/python.md"

@@ -15,7 +15,7 @@ metastore_port=$(free_port) hive_port=$(free_port) trino_port=$(free_port)
 
 # guide LANGUAGE HEADING: prints the guide's code, with the addresses and the directory of this run
 guide() {
-  code_of docs/guides/clients/hive-and-trino.md "$@" | sed -E "s/(hive|trino)-host/127.0.0.1/; s/:9083/:$metastore_port/; s|/etc/rfs|$CONF|g"
+  code_of docs/use/hive-and-trino.md "$@" | sed -E "s/(hive|trino)-host/127.0.0.1/; s/:9083/:$metastore_port/; s|/etc/rfs|$CONF|g"
 }
 
 # add_properties HEADING FILE...: inserts the XML of that section into configuration files

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# three_machines.sh [VERSION...]: follows docs/tutorials/three-machines.md, with the commands and files of that page. Needs root.
+# three_machines.sh [VERSION...]: follows docs/start/three-machines.md, with the commands and files of that page. Needs root.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/machines_lib.sh"
 need openssl
@@ -13,7 +13,7 @@ block() {
     on && /^    / { if (!inside) count++; inside = 1; if (count == wanted) { print substr($0, 5); found = 1 }; next }
     /./ { inside = 0 }
     END { if (!found) { print "the page has no block " wanted " in step " step > "/dev/stderr"; exit 1 } }
-  ' "$project/docs/tutorials/three-machines.md"
+  ' "$project/docs/start/three-machines.md"
 }
 
 # follow STEP MACHINE...: runs the commands of the standard input with `on`. Their output stays in $work/said.

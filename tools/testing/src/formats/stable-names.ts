@@ -9,13 +9,19 @@ import { runRfs } from '../cluster/index.js';
 export async function listStablePublicNames(): Promise<string[]> {
   const kinds = [
     await options(),
-    rowsOf('configuration.md')
-      .filter(({ section }) => section !== 'Other settings of HDFS')
-      .map(({ section, name }) => `setting ${section.split(' ')[0]} ${name}`),
+    rowsOf('configuration.md').flatMap(({ section, name }) =>
+      readersOf(section).map((reader) => `setting ${reader} ${name}`),
+    ),
     rowsOf('metrics.md').map(({ name, next }) => `metric ${name} ${next}`),
   ];
   for (const names of kinds) assert.ok(names.length > 0, 'a page or the completion script has a new layout');
   return [...new Set(kinds.flat())].sort();
+}
+
+/** "Settings of the namenode and S3 gateway" gives `Namenode` and `S3`. A heading of another form gives nothing. */
+function readersOf(heading: string): string[] {
+  const readers = /^Settings of the (.*)/.exec(heading)?.[1]?.split(/, | and /) ?? [];
+  return readers.map((reader) => reader.replace(/^./, (first) => first.toUpperCase()).replace(/ .*/, ''));
 }
 
 /** The completion script has a line for each command, and one for each verb of `rfs fs`. */

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { runRfs } from '../cluster/index.js';
 
-const PAGE = new URL('../../../../docs/guides/emergencies/disaster-recovery.md', import.meta.url);
+const PAGE = new URL('../../../../docs/recover/disaster-recovery.md', import.meta.url);
 
-/** The commands of docs/guides/emergencies/disaster-recovery.md, by the headings of their sections. */
+/** The commands of docs/recover/disaster-recovery.md, by the headings of their sections. */
 export function readRecoveryGuideCommands(): Map<string, string[]> {
   const sections = readFileSync(PAGE, 'utf8').split(/^## /m).slice(1);
   return new Map(
@@ -12,7 +12,7 @@ export function readRecoveryGuideCommands(): Map<string, string[]> {
   );
 }
 
-/** Runs the commands of one section of docs/guides/emergencies/disaster-recovery.md as they are written there. */
+/** Runs the commands of one section of docs/recover/disaster-recovery.md as they are written there. */
 export class RecoveryGuideRunner {
   private readonly commands: readonly string[];
   private readonly ran = new Set<string>();

@@ -8,7 +8,7 @@ import { readRecoveryGuideCommands } from './guide.fixture.js';
 
 const DIRECTORIES = ['../../src', '../../../../features'].map((path) => fileURLToPath(new URL(path, import.meta.url)));
 
-test('a test runs each section of docs/guides/emergencies/disaster-recovery.md that has commands, with `new RecoveryGuideRunner(heading)`', () => {
+test('a test runs each section of docs/recover/disaster-recovery.md that has commands, with `new RecoveryGuideRunner(heading)`', () => {
   const files = DIRECTORIES.flatMap((directory) =>
     readdirSync(directory, { recursive: true, encoding: 'utf8' }).map((name) => join(directory, name)),
   );

@@ -212,7 +212,7 @@ export const UNUSED_HADOOP_KEY_GROUPS: readonly HadoopKeyGroup[] = [
   ),
   group(
     'needless',
-    "These keys tune Java's implementation of authentication, TLS and ciphers. The corresponding rfs settings are in docs/guides/security.",
+    "These keys tune Java's implementation of authentication, TLS and ciphers. The corresponding rfs settings are in docs/secure.",
     `hadoop.security.group.mapping.*
     hadoop.security.openssl.* hadoop.security.java.* hadoop.security.secure.* hadoop.security.random.*
     hadoop.security.saslproperties.* hadoop.security.token.* hadoop.security.service.*

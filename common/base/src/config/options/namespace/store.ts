@@ -7,7 +7,7 @@ export const remoteStoreOptions = {
   store: defineOption({
     key: 'rfs.store',
     type: {
-      expects: 'a URL like tikv://PD1,PD2,PD3/NAME or postgres://USER@HOST/DATABASE (docs/guides/clusters/stores.md)',
+      expects: 'a URL like tikv://PD1,PD2,PD3/NAME or postgres://USER@HOST/DATABASE (docs/operate/stores.md)',
       parse: (url) => (url === '' || parseStoreUrl(url) ? url : undefined),
     },
     flag: 'store',
