@@ -1,6 +1,6 @@
 # One image for every role: docker run rfs namenode, docker run rfs datanode, docker run rfs up. compose.yaml runs a cluster.
 # The context is a clone, or the archive that `npm run release` makes.
-# docs/guides/development/releasing.md says how to update the digest.
+# docs/contributing/releasing.md says how to update the digest.
 ARG BASE=node:26-slim@sha256:43c3341b3aab024423215fa7ef89bd3e657f8d303c543298d3cd864aa9a4b405
 
 FROM $BASE AS package

@@ -1,4 +1,4 @@
-# The cluster of compose.yaml with its namespace in PostgreSQL (docs/guides/clusters/stores.md):
+# The cluster of compose.yaml with its namespace in PostgreSQL (docs/operate/stores.md):
 #   POSTGRES_PASSWORD=... docker compose -f docker/compose.yaml -f docker/compose.postgres.yaml up -d --build
 x-namenode: &namenode
   environment:

@@ -1,4 +1,4 @@
-# Publishes the version of a tag. docs/guides/development/releasing.md has the steps.
+# Publishes the version of a tag. docs/contributing/releasing.md has the steps.
 name: Release
 
 on:

@@ -1,5 +1,5 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0"><modelVersion>4.0.0</modelVersion>
-<!-- The version of Apache HDFS in bench/results/capacity.md. -->
+<!-- The version of Apache HDFS in docs/performance/metadata.md#capacity-of-a-namenode. -->
 <groupId>rfs</groupId><artifactId>capacity-peer</artifactId><version>1</version>
 <dependencies>
 <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs</artifactId><version>3.5.0</version></dependency>

@@ -37,7 +37,7 @@ maxStopWaitSeconds: 86400
 nameservice: rfs
 
 # Additional nameservices, such as [ns2, ns3], across which `rfs federation` partitions the namespace
-# (docs/guides/clusters/federation.md). Each uses the `namenode` values, and joins automatically. Clients need no change.
+# (docs/operate/federation.md). Each uses the `namenode` values, and joins automatically. Clients need no change.
 # With `secure`, the certificate must also cover the new pods: see secure.hosts.
 furtherNameservices: []
 
@@ -47,7 +47,7 @@ namenode:
   resources: { requests: { cpu: "1", memory: 4Gi }, limits: { memory: 8Gi } }
 
 # The leader keeps backups of the namespace on a second volume of its pod, in /backups
-# (docs/guides/emergencies/disaster-recovery.md). Choose a storage class that survives the loss of the other volumes, or copy
+# (docs/recover/disaster-recovery.md). Choose a storage class that survives the loss of the other volumes, or copy
 # the files elsewhere. A backup takes about 150 bytes per file. rfs.backup.interval and rfs.backup.keep in `settings` set
 # the schedule and the retention. This cannot be changed by `helm upgrade`.
 backups:
@@ -60,7 +60,7 @@ datanode:
   storage: { size: 500Gi, className: "" }
   resources: { requests: { cpu: "1", memory: 1Gi }, limits: { memory: 4Gi } }
 
-# Gateways for S3 clients (docs/guides/clients/s3.md), behind the Service RELEASE-s3 with the port 9878. Users get keys:
+# Gateways for S3 clients (docs/use/s3.md), behind the Service RELEASE-s3 with the port 9878. Users get keys:
 #   kubectl exec RELEASE-namenode-0 -- rfs s3 key create alice
 # rfs.s3.public-buckets in `settings` lists the buckets that allow public-read objects.
 s3:
@@ -69,7 +69,7 @@ s3:
   workers: 0
   resources: { requests: { cpu: "1", memory: 512Mi }, limits: { memory: 2Gi } }
 
-# Replicates a directory from another cluster to this one, or the reverse (docs/guides/clusters/mirror.md).
+# Replicates a directory from another cluster to this one, or the reverse (docs/recover/mirror.md).
 # `source` and `target` are URIs. To promote the target, first clear `source`, which stops the mirror.
 mirror:
   source: ""
@@ -77,13 +77,13 @@ mirror:
   options: []
   resources: { requests: { cpu: "1", memory: 512Mi }, limits: { memory: 2Gi } }
 
-# Keep the namespace in TiKV or PostgreSQL (docs/guides/clusters/stores.md): the name of a Secret whose key `url` is the
+# Keep the namespace in TiKV or PostgreSQL (docs/operate/stores.md): the name of a Secret whose key `url` is the
 # value of rfs.store. Its other keys are files in /store, for certificates. The namenodes' volumes then hold only the
 # journal.
 store:
   existingSecret: ""
 
-# Access policies (docs/guides/security/ranger.md), from one of two sources.
+# Access policies (docs/secure/ranger.md), from one of two sources.
 ranger:
   # Ranger Admin, such as https://ranger.example.com:6182, and the service name of this file system in Ranger.
   url: ""
@@ -118,19 +118,19 @@ serviceMonitor:
   interval: 30s
   labels: {}
 
-# Short-circuit reads (docs/guides/clients/short-circuit-reads.md): a directory of each node for the datanode's socket,
+# Short-circuit reads (docs/data/caching.md#short-circuit-reads): a directory of each node for the datanode's socket,
 # such as /var/lib/rfs. It must exist, belong to the user of the pods, and have mode 755. Clients mount it at the same
 # path. They need hostNetwork, and this needs `outside`, because a client reads directly only from a datanode with its
 # own address.
 shortCircuit:
   hostPath: ""
 
-# Centralized caching (docs/guides/data/caching.md): the memory that each datanode may lock, such as 2g. Add the same amount to
+# Centralized caching (docs/data/caching.md): the memory that each datanode may lock, such as 2g. Add the same amount to
 # its memory limit. The container runtime must allow it (LimitMEMLOCK), or the datanodes refuse to start.
 cache:
   size: ""
 
-# Require authentication and encrypt all connections, without Kerberos (docs/guides/security/README.md). Users get tokens:
+# Require authentication and encrypt all connections, without Kerberos (docs/secure/authentication.md). Users get tokens:
 #   kubectl exec RELEASE-namenode-0 -- rfs token create alice --out /tmp/alice.token
 # Prometheus can then read /metrics only with the setting rfs.http.metrics.anonymous: "true".
 secure:
@@ -155,7 +155,7 @@ insecure:
 # the namenodes get read access to nodes in the Kubernetes API.
 rackLabel: topology.kubernetes.io/zone
 
-# How long `rfs fs -undelete` can restore deleted or replaced files (docs/guides/data/undelete.md). "0" disables
+# How long `rfs fs -undelete` can restore deleted or replaced files (docs/data/deletion.md#undelete). "0" disables
 # undelete.
 deleteRetention: 1d
 

@@ -3,7 +3,7 @@ import type { TestContext } from 'node:test';
 
 /**
  * What the frequent operations may cost, in counts that do not depend on the machine or its load
- * (docs/guides/development/testing.md#budgets).
+ * (docs/contributing/testing.md#budgets).
  */
 const BUDGETS = {
   // A block of 4 KB, summed over a datanode that forwards it and one that does not.

@@ -50,7 +50,7 @@ const FIGURES: Readonly<Record<string, (round: CapacityRound, subject: CapacityS
   'CPU time of the load generator in µs (not compared)': (round) => round.generatorUs,
 };
 
-/** How many calls does a namenode serve for a large cluster, and which thread limits that? bench/results/capacity.md describes the rows. */
+/** How many calls does a namenode serve for a large cluster, and which thread limits that? docs/performance/metadata.md#capacity-of-a-namenode describes the rows. */
 const options = parseOptions({
   peers: option.list('apache,rfs', parsePeer),
   rows: option.list(DEFAULT_ROWS.join(','), parseRow),

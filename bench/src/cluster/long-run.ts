@@ -13,7 +13,7 @@ import { markdownTable, median, renderLineChart } from '../report/index.js';
 
 /**
  * Do memory, descriptors, the journal and latency stay flat for hours? The mixed workload runs with its kills
- * (docs/guides/development/real-clients.md), and spares one namenode and one datanode. These and the S3 gateway are sampled once a minute, while a
+ * (docs/contributing/testing.md#tests-with-real-clients), and spares one namenode and one datanode. These and the S3 gateway are sampled once a minute, while a
  * probe writes, reads and deletes small files. `--dir` keeps the samples. After an interruption, the remaining minutes run
  * on a new cluster. When none remain, the program only prints its table and draws its chart.
  */

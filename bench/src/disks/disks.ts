@@ -8,7 +8,7 @@ import { measureDatanodeRestart, measureFourDisks, measureOneDisk } from './scen
 import { Testbed } from './testbed.js';
 import { DISK_WORKLOADS, type DiskBenchPlan, type DiskWorkloadName } from './workloads.js';
 
-/** How much does a datanode get out of a disk, with a cold cache? bench/results/disks.md describes the method and the options. */
+/** How much does a datanode get out of a disk, with a cold cache? docs/performance/data.md#disks describes the method and the options. */
 const options = parseOptions({
   peers: option.list('apache,rfs', parseSystemName),
   rows: option.list(

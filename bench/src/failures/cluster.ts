@@ -23,7 +23,7 @@ const APACHE_TUNING: HadoopSettings = {
   'dfs.namenode.stale.datanode.interval': 9000,
 };
 
-/** Whether a client has Hadoop's default settings, those of docs/guides/clients/configuration.md, or also its timeout for batch jobs. */
+/** Whether a client has Hadoop's default settings, those of docs/use/clients.md#recommended-client-configuration, or also its timeout for batch jobs. */
 export type ClientSettings = 'default' | 'recommended' | 'batch';
 
 /** A cluster with an installed cluster's defaults. Each daemon has a network host, and all clients share another one. */

@@ -31,7 +31,7 @@ const SCENES: Readonly<Record<string, Scene>> = {
   namenode: { datanodes: 3, namenodes: 3, play: freezeNamenode },
 };
 
-/** What does a job notice when a machine restarts or freezes? bench/results/failures.md describes the scenes. */
+/** What does a job notice when a machine restarts or freezes? docs/performance/failures.md describes the scenes. */
 const options = parseOptions({
   peers: option.list('apache,rfs', parseSystemName),
   scenes: option.list('rolling,three,freeze,spark,batch,namenode', oneOf(Object.keys(SCENES))),

@@ -23,7 +23,7 @@ const SCENES: Readonly<Record<string, FleetScenario>> = {
   readers: repairWithReadersScenario,
 };
 
-/** How fast does a namenode repair, place and learn the replicas of many datanodes? bench/results/repair.md describes the scenes. */
+/** How fast does a namenode repair, place and learn the replicas of many datanodes? docs/performance/failures.md#repair-and-many-datanodes describes the scenes. */
 const options = parseOptions({
   peers: option.list(
     'apache,rfs',

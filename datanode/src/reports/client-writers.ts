@@ -17,7 +17,7 @@ export interface ClientWriterChecksOptions {
 
 /**
  * Asks the namenodes whether a user is still writing a block, because a block token stays valid after the file is closed
- * (docs/explanation/decisions/datanodes/former-writers.md).
+ * (docs/contributing/security.md#former-writers).
  */
 export class ClientWriterChecks {
   /** True if no namenode has responded to the latest check. */

@@ -43,7 +43,7 @@ interface Entry {
 /**
  * The transfers, pulls and reconstructions that namenodes have commanded. They start in the order of their arrival,
  * with limited concurrency. The queue does no I/O, so the simulator and the benchmarks use it too. See
- * docs/explanation/repair.md.
+ * docs/contributing/repair.md.
  */
 export class RepairQueue {
   private readonly options: RepairQueueOptions;

@@ -8,7 +8,7 @@ const TIMEOUT_MS = 2000;
 
 /**
  * Asks all namenodes whether no other datanode has more bytes than a replica from before this datanode's restart
- * (docs/explanation/decisions/datanodes/lease-recovery.md). One confirmation suffices. Apache's namenode cannot check it, so
+ * (docs/contributing/datanode.md#lease-recovery). One confirmation suffices. Apache's namenode cannot check it, so
  * its datanodes trust their replicas.
  */
 export function isLongestReplica(

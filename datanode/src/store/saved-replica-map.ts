@@ -1,7 +1,7 @@
 /**
  * The finalized replicas of each volume, saved at a clean stop so that the next start need not scan for them. A saved map
  * is used once, and only as a hint: its volume is unverified until the directory scanner has compared it with the disk
- * (docs/explanation/deletions.md). The format is in docs/reference/formats/datanode.md.
+ * (docs/contributing/deletions.md). The format is in docs/contributing/formats/datanode.md.
  */
 import { basename } from 'node:path';
 import { ByteReader, ByteWriter } from '@rfs/base/bytes';

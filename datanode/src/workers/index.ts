@@ -1,4 +1,4 @@
-// Both sides of the messages between the main thread and the workers (docs/explanation/decisions/datanodes/workers.md).
+// Both sides of the messages between the main thread and the workers (docs/contributing/threads.md#datanode-workers).
 export { ConnectionLimits } from './connection-limits.js';
 export { DataWorker } from './data-worker.js';
 export { createMainThreadHandlers } from './main-thread-handlers.js';

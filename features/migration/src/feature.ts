@@ -15,7 +15,7 @@ export const migrationFeature: Feature = {
     adopt: {
       help:
         'migrate the file system from the stopped Apache namenodes before starting, unless it is already migrated ' +
-        '(docs/guides/clusters/migration.md)',
+        '(docs/migrate/from-hdfs.md)',
       before: async (invocation) => (await import('./command/import.js')).adoptBeforeStart(invocation),
     },
     export: {

@@ -9,7 +9,7 @@ import {
 } from '@rfs/base/config';
 import { unsupportedSettings } from './plugin-keys.js';
 
-/** Access policies (docs/guides/security/ranger.md). Most keys are those of ranger-hdfs-security.xml. */
+/** Access policies (docs/secure/ranger.md). Most keys are those of ranger-hdfs-security.xml. */
 export const rangerOptions = {
   ...accessPolicyOptions,
   rangerService: defineOptionalOption({

@@ -1,6 +1,6 @@
 import { defineOption, types } from '@rfs/base/config';
 
-/** Settings of tiering rules and conversions (docs/guides/data/erasure-coding.md). */
+/** Settings of tiering rules and conversions (docs/data/erasure-coding.md). */
 export const tieringOptions = {
   tieringIntervalMs: defineOption({
     key: 'rfs.tiering.interval',

@@ -52,7 +52,7 @@ import type { RandomSource } from './types.js';
 
 export type BlockManagerComponents = Readonly<ReturnType<typeof createBlockManagerComponents>>;
 
-/** Creates the components of the block manager. Only callbacks lead from one to a later one (docs/explanation/block-manager.md). */
+/** Creates the components of the block manager. Only callbacks lead from one to a later one (docs/contributing/block-manager.md). */
 export function createBlockManagerComponents(
   config: BlockManagerConfig,
   random: RandomSource,

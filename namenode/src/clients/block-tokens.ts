@@ -48,7 +48,7 @@ const UPDATES_PER_INTERVAL = 4;
 
 /**
  * Issues block tokens, and exports their keys. A key's id is the number of its interval since 1970, so keys roll on all
- * namenodes at the same time, without a log entry (docs/explanation/decisions/namenodes/authentication.md#derived-keys).
+ * namenodes at the same time, without a log entry (docs/contributing/security.md#derived-keys).
  */
 export class BlockTokenIssuer {
   private readonly settings: BlockTokenSettings | undefined;

@@ -12,7 +12,7 @@ import {
 } from '../namespace/index.js';
 import { type ClientWorkScheduler, runInSlices, type Steps } from '../runtime/index.js';
 
-// The preconditions of fsck's repairs: -move, -delete and -salvage (docs/explanation/deletions.md).
+// The preconditions of fsck's repairs: -move, -delete and -salvage (docs/contributing/deletions.md).
 
 export interface FsckRepairDeps {
   readonly machine: StateMachine;

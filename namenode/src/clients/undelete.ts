@@ -38,7 +38,7 @@ type Match = RetainedDeletion & { readonly below: string };
 /** Each entry has a path, of up to 8,000 characters. */
 const PAGE_ENTRIES = 500;
 
-/** What was deleted, and is retained (docs/guides/data/undelete.md). */
+/** What was deleted, and is retained (docs/data/deletion.md#undelete). */
 export const undeleteCalls = {
   rfsListDeleted: {
     ...pathReadCallTraits('listDeleted'),

@@ -1,4 +1,4 @@
-/** The file in which a namenode saves its block map at a clean stop (docs/reference/formats/block-map.md). */
+/** The file in which a namenode saves its block map at a clean stop (docs/contributing/formats/block-map.md). */
 import { crc32c } from '@rfs/base/checksum';
 import type { Disk, DiskFile } from '@rfs/base/env';
 import { catchStoreCorruption } from '@rfs/base/store';

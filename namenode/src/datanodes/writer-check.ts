@@ -22,7 +22,7 @@ interface Deps {
 const NOT_KNOWN_YET = failure('RetriableException', 'The state of the block is being loaded, or the block is moving');
 
 /**
- * Tells datanodes whether a user is still writing a block (docs/explanation/decisions/datanodes/former-writers.md). It is a
+ * Tells datanodes whether a user is still writing a block (docs/contributing/security.md#former-writers). It is a
  * linearizable read, so any member may serve it.
  */
 export class BlockWriterCheck {

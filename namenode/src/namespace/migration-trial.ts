@@ -26,7 +26,7 @@ export function readMigrationTrial(store: StoreReader): TrialRecord | undefined 
   return readRow(store, KEY, TrialRecord);
 }
 
-/** The trial, as long as the file system can be rolled back to Apache HDFS (docs/guides/clusters/migration.md). */
+/** The trial, as long as the file system can be rolled back to Apache HDFS (docs/migrate/from-hdfs.md). */
 export function runningMigrationTrial(store: StoreReader): TrialRecord | undefined {
   const trial = readMigrationTrial(store);
   return trial?.finalizedMs === undefined ? trial : undefined;

@@ -1,5 +1,5 @@
 // During a migration, a name directory may contain Apache's `current` beside rfs's own files
-// (docs/guides/clusters/migration.md).
+// (docs/migrate/from-hdfs.md).
 import { join } from 'node:path';
 import { type Config, namenodeOptions as options } from '@rfs/base/config';
 import type { Disk } from '@rfs/base/env';

@@ -78,7 +78,7 @@ function obstacleTo(deps: BootstrapDeps): string | undefined {
   const ofApache = describeApacheDirectoryConflict(config, deps.env.disk);
   if (ofApache !== undefined) return ofApache;
   if (localCheckpointIndex(deps.env.disk, core.directories.first) > 0)
-    return `${empty}, except for a checkpoint of an earlier file system. Continue from it (docs/guides/emergencies/damaged-member.md), or delete it`;
+    return `${empty}, except for a checkpoint of an earlier file system. Continue from it (docs/recover/damaged-member.md), or delete it`;
   if (!config.get(options.allowFormat)) return `${empty}, and ${options.allowFormat.key} is false. Set it to true once`;
   if (core.machine.appliedIndex > 0) {
     return `${empty}, but the remote store holds cluster ${core.machine.groupId}. To recover from the store, run "rfs restore --in-place"`;

@@ -1,4 +1,4 @@
-// The way out of a log entry that crashes every namenode (docs/guides/emergencies/disaster-recovery.md).
+// The way out of a log entry that crashes every namenode (docs/recover/disaster-recovery.md).
 
 import type { Config } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';

@@ -1,5 +1,5 @@
 // Worker threads that serve the frequent reads as followers of the main thread
-// (docs/explanation/decisions/namenodes/worker-threads.md). Nothing here knows of threads or sockets.
+// (docs/contributing/threads.md#namenode-workers). Nothing here knows of threads or sockets.
 
 export { WorkerHub } from './hub.js';
 export type { WorkerLinkDeps } from './link.js';

@@ -1,5 +1,5 @@
 // npm run release [-- --without-audit]: checks the clone, and writes all files of a release to dist. It uploads nothing.
-// docs/guides/development/releasing.md has the steps.
+// docs/contributing/releasing.md has the steps.
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

@@ -55,7 +55,7 @@ runBundle();
 
 /**
  * Runs the bundle with the compiled code that an earlier start of the same command has kept
- * (docs/explanation/decisions/building/tooling.md).
+ * (docs/contributing/libraries.md#build-and-tooling).
  */
 function runBundle() {
   const path = join(BUNDLE, 'rfs.cjs');

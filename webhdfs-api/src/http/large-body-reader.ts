@@ -13,7 +13,7 @@ export const BODY_CHUNK_BYTES = 256 * 1024;
 /**
  * Receives a long body without Node's HTTP parser. The parser copies each 64 KiB into new memory. Copying and
  * allocating cost as much as all other work on the data. After the request, the connection is used only for this body
- * and its response (docs/explanation/decisions/datanodes/data-path.md).
+ * and its response (docs/contributing/datanode.md#the-data-path).
  */
 export class LargeBodyReader {
   /** The response for this request. The connection is closed after it. */

@@ -1,5 +1,5 @@
 /**
- * The timing of background scans whose rounds outlast a process (docs/explanation/decisions/scans.md). A process keeps
+ * The timing of background scans whose rounds outlast a process (docs/contributing/integrity.md#background-scans). A process keeps
  * the start of a round in monotonic time. The wall clock only carries it across a restart.
  */
 import type { Clock } from './clock.js';

@@ -11,7 +11,7 @@ export const DATANODE_ID_PARAMETER = 'datanodeuuid';
 
 /**
  * Which host names an HTTP port accepts, and which web pages may use it
- * (docs/explanation/decisions/namenodes/authentication.md#cross-origin-requests).
+ * (docs/contributing/security.md#cross-origin-requests).
  */
 export interface CrossSitePolicy {
   /** The names of this daemon and its cluster that are in the settings. */

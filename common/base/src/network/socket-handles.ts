@@ -1,5 +1,5 @@
 // All uses of `_handle`, the private libuv handle of Node.js's sockets and servers. `node:cluster` uses it in the same
-// ways (docs/explanation/decisions/datanodes/data-path.md).
+// ways (docs/contributing/datanode.md#the-data-path).
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type OnReadOpts, type Server, Socket } from 'node:net';
 import { StartRefused } from '../failure/index.js';

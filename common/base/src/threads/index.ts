@@ -1,4 +1,4 @@
-// Typed calls to threads and child processes, and a pool of worker threads that serve connections (docs/explanation/decisions/building/worker-pool.md).
+// Typed calls to threads and child processes, and a pool of worker threads that serve connections (docs/contributing/threads.md#the-worker-pool).
 export { ChannelClosed, channelPair, MAX_DEFERRED_NOTIFICATIONS, ThreadChannel, withTransferList } from './channel.js';
 export { type ChildThreadOrProcess, serveParent, startProcess, startThread } from './child.js';
 export type { ErrorClassesByName } from './errors.js';

@@ -8,7 +8,7 @@ import {
 /**
  * Chooses the block boundaries of a converted file. Hadoop's input stream keeps the layout that it was opened with, and
  * mixes its cached blocks with blocks that it requests later. With these boundaries it gets either the correct bytes or
- * an error (docs/explanation/decisions/namenodes/conversion.md).
+ * an error (docs/contributing/features.md#erasure-coding-conversion).
  */
 
 /** How a file is cut into blocks. */

@@ -85,7 +85,7 @@ export function needsEcConversion({ status }: WalkedFile, policy: ErasureCodingP
 /**
  * Converts a closed file in place to another erasure coding policy or to replication. Writes and syncs a copy with the
  * new layout and reads it back. One command then swaps the blocks of the file and the copy, unless the file has changed
- * meanwhile (docs/explanation/decisions/namenodes/conversion.md). Only for superusers. Throws FailureError.
+ * meanwhile (docs/contributing/features.md#erasure-coding-conversion). Only for superusers. Throws FailureError.
  */
 export async function convertFileEcPolicy(
   connector: NamenodeConnector,

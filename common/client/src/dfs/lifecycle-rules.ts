@@ -9,7 +9,7 @@ import { refusalError } from '@rfs/protocol/exceptions';
 import { XAttrSetFlagProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
-/** The lifecycle rules of directories (docs/guides/data/lifecycle.md). */
+/** The lifecycle rules of directories (docs/data/deletion.md#lifecycle-rules). */
 export class DfsLifecycleRules {
   private readonly namenodes: Pick<NamenodeCalls, 'call'>;
 

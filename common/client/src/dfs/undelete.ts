@@ -2,7 +2,7 @@ import type { RfsDeletedProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
 
 /**
- * Deleted or replaced entries that are still retained (docs/guides/data/undelete.md). Apache's namenode does not have
+ * Deleted or replaced entries that are still retained (docs/data/deletion.md#undelete). Apache's namenode does not have
  * these calls.
  */
 export class DfsUndelete {

@@ -1,6 +1,6 @@
 /**
  * The hashes by which an rfs datanode and a namenode compare the replicas of a storage
- * (docs/explanation/block-manager.md#bucket-hashes). Everything here is part of the wire format.
+ * (docs/contributing/block-manager.md#bucket-hashes). Everything here is part of the wire format.
  */
 
 /** The number of buckets of a storage. */

@@ -1,6 +1,6 @@
 /**
  * The data file of a compressed replica: a header, an index and frames. The format is in
- * docs/reference/formats/datanode.md.
+ * docs/contributing/formats/datanode.md.
  */
 import { crc32c } from '@rfs/base/checksum';
 import { compress, uncompressSync } from 'lz4-napi';

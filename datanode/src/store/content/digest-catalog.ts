@@ -36,7 +36,7 @@ export interface DigestCatalogRecord {
  * Stores digests and lengths of the finalized replicas of one volume, in one append-only file for each directory. A
  * record is valid only while a replica with its id and generation stamp exists. So nothing has to be written here when
  * a replica is deleted, appended to or recovered. Outdated records are removed when they outnumber the valid ones. The
- * format is in docs/reference/formats/datanode.md.
+ * format is in docs/contributing/formats/datanode.md.
  */
 export class DigestCatalog {
   private readonly files: FileSystem;

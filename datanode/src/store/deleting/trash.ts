@@ -29,8 +29,8 @@ export interface TrashBatch {
 }
 
 /**
- * The replica trash of one volume. It keeps replicas whose deletion may be a mistake (docs/explanation/deletions.md).
- * Nothing is copied: the files are only renamed. The format is in docs/reference/formats/datanode.md.
+ * The replica trash of one volume. It keeps replicas whose deletion may be a mistake (docs/contributing/deletions.md).
+ * Nothing is copied: the files are only renamed. The format is in docs/contributing/formats/datanode.md.
  *
  * No time is stored. After a start, all replicas get the full interval again. So neither a wrong clock nor a long
  * outage empties the trash before an operator could restore it.

@@ -9,7 +9,7 @@ export const DATANODE_LAYOUT_VERSION = -57;
 /**
  * The layout version of the rfs-specific contents of a volume: the catalog, compressed and shared replicas, and the
  * replica trash. A release must raise it in VERSION before writing anything that older releases would treat as
- * corruption (docs/reference/formats/datanode.md).
+ * corruption (docs/contributing/formats/datanode.md).
  */
 export const RFS_LAYOUT_VERSION = 1;
 

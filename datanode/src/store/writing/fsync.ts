@@ -1,7 +1,7 @@
 /**
  * The durability of a replica never decreases. Only a new replica whose writer requests no sync stays in the page cache.
  * Every other change of a replica is synced before the datanode acknowledges or reports it, because the namenode makes the
- * new generation stamp or length durable, and then rejects the former state (docs/explanation/power-loss.md).
+ * new generation stamp or length durable, and then rejects the former state (docs/contributing/power-loss.md).
  */
 import { withOpenFile } from '../compress-dedup/data-file.js';
 import { syncOpenFile } from '../content/integrity.js';

@@ -24,7 +24,7 @@ export interface FinalWriterCheckOptions {
 
 /**
  * Checks the writer before a replica is finalized, and tells an outage of the namenodes from a datanode that is cut off
- * from them (docs/explanation/decisions/datanodes/former-writers.md). The next datanode acknowledges the last packet only
+ * from them (docs/contributing/security.md#former-writers). The next datanode acknowledges the last packet only
  * after its own check. Its ack is a reason to give up, but never to finalize, because the client chooses that datanode.
  */
 export class FinalWriterCheck {

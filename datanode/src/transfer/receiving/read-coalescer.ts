@@ -20,7 +20,7 @@ const MAX_USELESS_WAITS = 3;
 
 /**
  * Coalesces the packets of a streaming sender, like interrupt coalescing in a network card. Waking up, writing and
- * sending acks cost the same for one packet as for four (docs/explanation/decisions/datanodes/data-path.md).
+ * sending acks cost the same for one packet as for four (docs/contributing/datanode.md#the-data-path).
  */
 export class SocketReadCoalescer {
   private readonly source: Pick<DataConnection, 'wakeAfter'>;

@@ -115,7 +115,7 @@ export class BlockSender {
     this.packetBytes = roundDownToChunks(FIRST_PACKET_BYTES, replica.format);
     this.share = share;
     this.position = range.startBytes;
-    // docs/explanation/decisions/datanodes/data-path.md has the reason for each condition.
+    // docs/contributing/datanode.md#the-data-path has the reason for each condition.
     const mayUseFile =
       range.isSteady && withChecksums && replica.meta !== null && throttle === undefined && !this.readahead.dropsBehind;
     const { packets } = connection.context.pool;

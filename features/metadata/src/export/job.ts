@@ -74,7 +74,7 @@ export function toExportThreadCaller({ user, groups, superuser, call }: Caller) 
 export interface ExportedState {
   /**
    * The index of the last log entry, and the time of that entry. A federation has a position
-   * (docs/guides/data/events.md).
+   * (docs/data/events.md).
    */
   readonly index: number | string;
   readonly timeMs: number;

@@ -45,7 +45,7 @@ export const MAX_QUERY_ROWS = 1000;
 const MAX_EXPORT_BYTES = 1024 ** 3;
 
 /**
- * Runs SQL over the namespace (docs/explanation/decisions/clients/queries-and-flight.md#sql-queries). The SQL runs in
+ * Runs SQL over the namespace (docs/contributing/features.md#sql-queries). The SQL runs in
  * another process, which gets nothing but exports that were made with the permissions of the caller.
  */
 export class SqlQueryService {

@@ -12,7 +12,7 @@ import { describeTrialPeriod, finalizeTrialPeriod } from './trial.js';
 const USAGE = `$0 --check | --prepare | --abort [options]
   $0 [--finalize [--force]]
 
-Migrates a cluster from Apache HDFS (docs/guides/clusters/migration.md). On the machine of Apache's namenode, --check is a dry run,
+Migrates a cluster from Apache HDFS (docs/migrate/from-hdfs.md). On the machine of Apache's namenode, --check is a dry run,
 --prepare imports while Apache runs, and --abort undoes an unfinished cutover. Each has its own --help. The cutover is
 "rfs namenode --adopt".
 

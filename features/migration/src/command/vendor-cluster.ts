@@ -1,4 +1,4 @@
-// What the check can see of "A cluster of HDP or CDH" in docs/guides/clusters/migration.md.
+// What the check can see of "A cluster of HDP or CDH" in docs/migrate/from-hdfs.md.
 import { type Config, datanodeOptions, namenodeOptions as options } from '@rfs/base/config';
 import type { Disk } from '@rfs/base/env';
 import { usesKerberos } from '@rfs/protocol/kerberos';
@@ -24,7 +24,7 @@ const SASL_CONVERSION: SettingFinding = {
     'Do not change these settings only for rfs. First convert the whole Apache cluster: (1) give each host a keystore and a ' +
     `truststore; (2) set ${options.dataTransferProtection.key} for all clients, and restart them; (3) set it for all daemons ` +
     'too, with HTTPS_ONLY and a data port above 1023; (4) unset HDFS_DATANODE_SECURE_USER and HADOOP_SECURE_DN_USER, and ' +
-    'restart HDFS. See "Privileged ports" in docs/guides/clusters/migration.md.',
+    'restart HDFS. See "Privileged ports" in docs/migrate/from-hdfs.md.',
 };
 
 /** The steps that convert a Kerberos cluster to SASL and HTTPS, if one of these refused settings calls for them. */

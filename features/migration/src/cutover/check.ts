@@ -73,7 +73,7 @@ export interface MigrationCheckResult {
 
 // The figures are measured by bench/src/scale.
 const PROCESS_BYTES = 400 << 20;
-/** The block map (docs/explanation/scaling.md). */
+/** The block map (docs/performance/planning.md). */
 const MEMORY = { block: 40, replica: 10 };
 /** The cache of the image and the buffers of the store, the index of the image, and the history of snapshots. */
 const IMPORT_MEMORY = { fixed: 500 << 20, inode: 32, changedInode: 1500 };

@@ -1,5 +1,5 @@
 // Fails each durable step of the cutover and of the rollback in turn, and then follows "If a step fails" in
-// docs/guides/clusters/migration.md. storage.test.ts interrupts the calls to journal nodes.
+// docs/migrate/from-hdfs.md. storage.test.ts interrupts the calls to journal nodes.
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { syncBuiltinESMExports } from 'node:module';

@@ -1,4 +1,4 @@
-// Migration from Apache HDFS (docs/guides/clusters/migration.md). A namenode loads this module only on demand.
+// Migration from Apache HDFS (docs/migrate/from-hdfs.md). A namenode loads this module only on demand.
 export type { FindingDisposition, ImportProgress } from '../import/index.js';
 export { type AbortCutoverResult, abortCutover } from './abort.js';
 export { prepareAdoption, runCutover } from './adopt.js';

@@ -28,7 +28,7 @@ export interface MirrorOptions extends MirrorEnvironment {
 
 /**
  * Keeps a directory equal to one in another cluster, with calls that Apache HDFS has too
- * (docs/explanation/decisions/clients/mirror.md).
+ * (docs/contributing/features.md#the-mirror).
  */
 export class Mirror {
   /** What all rounds of this process have copied or read so far. */

@@ -140,7 +140,7 @@ test('a second mirror is kept out, and one that has lost its lock stops', async 
   });
 });
 
-test('the mirror commands of docs/guides/emergencies/disaster-recovery.md work', async () => {
+test('the mirror commands of docs/recover/disaster-recovery.md work', async () => {
   const [source, target] = await sites('/guide', { f: 'one' });
   const guide = new RecoveryGuideRunner('A second site', {
     'hdfs://main/data': source.uri,

@@ -54,7 +54,7 @@ function letterOf(engine: PolicyEngine, request: AccessRequest): 'A' | 'D' | 'U'
 }
 
 /**
- * rfs may only be stricter, and only where an override policy makes Ranger stop early (docs/guides/security/ranger.md).
+ * rfs may only be stricter, and only where an override policy makes Ranger stop early (docs/secure/ranger.md).
  */
 function isDocumented({ set }: PolicyEngine, letters: string): boolean {
   return letters === 'DA' && [...set.policies, ...set.tagPolicies].some(({ priority }) => priority > 0);

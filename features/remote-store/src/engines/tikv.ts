@@ -25,7 +25,7 @@ const ROWS_PER_SCAN = 256;
 /** How long replaced versions are kept, and how often the safe point is advanced. TiDB has the same default. */
 const GC_PERIOD_MS = 10 * 60_000;
 
-/** A namespace in TiKV (docs/reference/formats/store.md). The head is the primary key of every transaction. */
+/** A namespace in TiKV (docs/contributing/formats/store.md). The head is the primary key of every transaction. */
 export class TikvEngine implements RemoteStoreEngine {
   private readonly client: TikvClient;
   private readonly clock: Clock;

@@ -4,7 +4,7 @@ import { DedupOriginalIndex, deduplicationKey } from './duplicates.js';
 import { ReplicaStorageInspector } from './stored-blocks.js';
 import { addBlockStorageUsage, emptyStorageUsage } from './usage.js';
 
-/** The size of a datanode's frames (docs/reference/formats/datanode.md). */
+/** The size of a datanode's frames (docs/contributing/formats/datanode.md). */
 const SAMPLE_BYTES = 32 * 1024;
 const SAMPLES = 256;
 

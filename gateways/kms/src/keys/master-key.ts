@@ -13,7 +13,7 @@ export interface EncryptedJsonFile<T> {
   write(value: T): void;
 }
 
-/** The content of a sealed file, see docs/reference/formats/kms.md. Bytes are in base64. */
+/** The content of a sealed file, see docs/contributing/formats/kms.md. Bytes are in base64. */
 interface Envelope {
   readonly format: number;
   readonly salt: string;

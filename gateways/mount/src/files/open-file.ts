@@ -15,7 +15,7 @@ const OTHER_VERSION = 'InvalidPathHandleException';
 
 /**
  * The state shared by all handles of one file. It serializes their calls, and decides which handle may change and
- * publish the file, and which handles a failure affects. docs/explanation/mount.md has the rules.
+ * publish the file, and which handles a failure affects. docs/contributing/mount.md has the rules.
  */
 export class OpenFile {
   readonly inode: Inode;

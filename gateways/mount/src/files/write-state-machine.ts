@@ -13,7 +13,7 @@ import { SpoolFile } from './spool.js';
 const CHEAP_COPY_BYTES = 256 * 1024 * 1024;
 const NO_BYTES = new Uint8Array(0);
 
-/** Where the content of an open file is. docs/explanation/mount.md has the states and their transitions. */
+/** Where the content of an open file is. docs/contributing/mount.md has the states and their transitions. */
 export type FileWriteState =
   | { readonly name: 'stored' }
   | { readonly name: 'appending'; readonly appender: Appender }

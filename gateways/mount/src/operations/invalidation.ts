@@ -1,6 +1,6 @@
 import type { MountContext } from './context.js';
 
-/** The fields of an event of the change feed that matter here (docs/guides/data/events.md). */
+/** The fields of an event of the change feed that matter here (docs/data/events.md). */
 export interface ChangeEvent {
   readonly type: string;
   /** Null for the source of a rename that the user may not see. */

@@ -15,7 +15,7 @@ const DAY_MS = 86_400_000;
 const MAX_ID_CHARS = 255;
 
 /**
- * PutBucketLifecycleConfiguration. The namenode keeps the rules and carries them out (docs/guides/data/lifecycle.md).
+ * PutBucketLifecycleConfiguration. The namenode keeps the rules and carries them out (docs/data/deletion.md#lifecycle-rules).
  */
 export async function putBucketLifecycle(call: S3RequestContext): Promise<Reply> {
   const { bucket } = call;

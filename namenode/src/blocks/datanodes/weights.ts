@@ -1,4 +1,4 @@
-// The weighting that chooses among datanodes that are equally near and equally safe (docs/guides/data/placement.md).
+// The weighting that chooses among datanodes that are equally near and equally safe (docs/data/placement.md).
 import type { BlockManagerConfig } from '../config.js';
 import type { RandomSource } from '../types.js';
 import type { Datanode } from './datanode.js';

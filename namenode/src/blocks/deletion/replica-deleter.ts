@@ -63,7 +63,7 @@ export class ReplicaDeleter {
 
   /**
    * Queues the deletion of an excess or corrupt replica. Stops the node if the replica is still needed: the
-   * caller must have checked that (docs/explanation/deletions.md). Does nothing while the block's replicas are only
+   * caller must have checked that (docs/contributing/deletions.md). Does nothing while the block's replicas are only
    * hints.
    */
   deleteSurplus(slot: number, ref: number): void {

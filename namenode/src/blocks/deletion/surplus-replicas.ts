@@ -27,7 +27,7 @@ interface Deps {
 }
 
 /**
- * Chooses the excess and corrupt replicas of complete blocks that are deleted (docs/explanation/deletions.md). The
+ * Chooses the excess and corrupt replicas of complete blocks that are deleted (docs/contributing/deletions.md). The
  * `delete` methods take the block's counts, and return true if the decision must wait for a stale storage.
  */
 export class SurplusReplicas {

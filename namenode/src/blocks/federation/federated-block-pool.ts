@@ -63,7 +63,7 @@ export class FederatedBlockPool {
 
   /**
    * Queues the deletion of an orphaned replica. Every nameservice must have reported, in the same epoch, that it does
-   * not have the block (docs/explanation/deletions.md).
+   * not have the block (docs/contributing/deletions.md).
    */
   deleteOrphan({ datanode, id, stamp }: OrphanReplicaCandidate): void {
     const { status, deleter } = this.deps;

@@ -25,7 +25,7 @@ interface Deps {
  * Plans pulls, in which a datanode fetches ranges of a block from all datanodes that store a replica. A repair in place
  * is a pull by a datanode with a corrupt or outdated replica, and fetches only the ranges that differ. After a failure,
  * the block falls back to plain transfers and deletions, as in HDFS, until it is healthy. Pulls require rfs datanodes,
- * and do not apply to block groups. See docs/explanation/repair.md.
+ * and do not apply to block groups. See docs/contributing/repair.md.
  */
 export class PullPlanner {
   private readonly counts = new ReplicaCounts();

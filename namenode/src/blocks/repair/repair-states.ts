@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { SlotBytes } from '../map/slot-collections.js';
 
-/** The states of a block's repair. docs/explanation/block-manager.md has the diagram. */
+/** The states of a block's repair. docs/contributing/block-manager.md has the diagram. */
 export const RepairState = {
   /** The block lacks nothing, is not complete, or is not this namenode's to repair. */
   NONE: 0,

@@ -50,7 +50,7 @@ interface Deps {
 
 /**
  * The transfers, pulls, reconstructions and parity checks that the leader has scheduled, and the admission of new ones
- * (docs/explanation/repair.md). The *executor* of a task is the datanode that gets the command.
+ * (docs/contributing/repair.md). The *executor* of a task is the datanode that gets the command.
  *
  * The task of an rfs executor occupies the windows of its sources and targets until its replicas are reported. Each
  * heartbeat lists the tasks in progress, so lost, late and repeated messages need no special handling. The task of an

@@ -5,7 +5,7 @@ import { type ChangeFeedEvent, FeedEventFlag, FeedEventKind, storagePolicyById }
 const quote = JSON.stringify;
 
 /**
- * An event as one line of JSON, as described in docs/guides/data/events.md. An empty path is one that the reader may
+ * An event as one line of JSON, as described in docs/data/events.md. An empty path is one that the reader may
  * not know. `digest` is that of the file of a `close` event.
  *
  * PERF: the text of the usual events is put together here. JSON.stringify would take three times as long for an object.

@@ -31,7 +31,7 @@ const PAGE_KEYS = 1000;
 /** The last date that JavaScript has. */
 const NEVER_MS = 8.64e15;
 
-/** The keys with which users sign requests to `rfs s3` (docs/guides/clients/s3.md). */
+/** The keys with which users sign requests to `rfs s3` (docs/use/s3.md). */
 export const s3KeyCalls = {
   rfsCreateS3Key: {
     route: 'AT_MOST_ONCE',

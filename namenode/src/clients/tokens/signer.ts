@@ -30,7 +30,7 @@ const MAX_NAME_BYTES = 2500;
 
 /**
  * Signs delegation tokens. The keys are derived from the cluster's secret and the time, so all namenodes have them, and
- * they are in no log and no backup (docs/explanation/decisions/namenodes/authentication.md#derived-keys). Only a
+ * they are in no log and no backup (docs/contributing/security.md#derived-keys). Only a
  * cluster that was migrated from Apache HDFS has stored keys, those of Apache (namespace/tokens/apache-tokens.ts).
  */
 export class TokenSigner {

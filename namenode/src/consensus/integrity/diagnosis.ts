@@ -127,7 +127,7 @@ function obstacleText({ obstacle }: IntegritySymptoms): string | undefined {
 function gapText(symptoms: IntegritySymptoms, absentMembers: readonly string[] | undefined): string {
   if (absentMembers === undefined) return 'It is fetching them.';
   if (symptoms.repair !== 'no source' && symptoms.repair !== 'remote store') return repairText(symptoms);
-  const guide = 'see "A namenode waits for hidden entries" in docs/guides/emergencies/damaged-member.md';
+  const guide = 'see "A namenode waits for hidden entries" in docs/recover/damaged-member.md';
   return absentMembers.length === 0
     ? `No member has the next one. If that lasts, ${guide}.`
     : `It waits for ${absentMembers.join(' and ')}, which may have the only intact copy. If that copy is lost for good, ${guide}.`;
@@ -139,7 +139,7 @@ function repairText(symptoms: IntegritySymptoms): string {
     case 'running':
       return obstacleText(symptoms) ?? 'It is fetching an intact copy.';
     case 'no source':
-      return 'No running namenode has an undisputed copy, and no replicas are deleted. Start one. Otherwise see docs/guides/emergencies/damaged-member.md, whose last resort is "rfs restore FILE".';
+      return 'No running namenode has an undisputed copy, and no replicas are deleted. Start one. Otherwise see docs/recover/damaged-member.md, whose last resort is "rfs restore FILE".';
     case 'recurred':
       return `That has happened again after a repair, which points to bad memory or a bug. To repair it once more, run "rfs haadmin -repair ${name}".`;
     case 'remote store':

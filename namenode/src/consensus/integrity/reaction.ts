@@ -1,4 +1,4 @@
-// How a member reacts to damage (docs/explanation/decisions/namenodes/integrity.md). No reaction stops the member or
+// How a member reacts to damage (docs/contributing/integrity.md#metadata). No reaction stops the member or
 // takes its vote, so none can end the quorum.
 
 import type { IntegrityHistory } from './history.js';

@@ -11,7 +11,7 @@ export class JournalCorruption extends Error {
     super(
       `journal ${path} is damaged at byte ${offset}: ${what}. Start all other members. If this one does not join them again ` +
         'by itself, and another namenode is healthy, empty its name directory, except for its cluster-secret. Otherwise see ' +
-        '"The journal of a sole namenode is damaged" in docs/guides/emergencies/damaged-member.md, which may lead to ' +
+        '"The journal of a sole namenode is damaged" in docs/recover/damaged-member.md, which may lead to ' +
         '"rfs restore --in-place"',
     );
     this.path = path;

@@ -14,7 +14,7 @@ import {
 
 /**
  * Checks every byte of the format. A change here is a new format version: it needs a line in
- * docs/reference/formats/journal.md and code that can still read the old version.
+ * docs/contributing/formats/journal.md and code that can still read the old version.
  */
 const NAME = 'edits-0000000000000001-0000000000000001.log';
 const HEADER = [

@@ -5,7 +5,7 @@ import type { LogIndex, Term } from '@rfs/base/ids';
 import type { HardState, JournalWriteSummary, LogEntry, PeerId } from '../raft/index.js';
 
 /**
- * The journal's format. `docs/reference/formats/journal.md` describes every byte and the history of versions.
+ * The journal's format. `docs/contributing/formats/journal.md` describes every byte and the history of versions.
  * 1: the first.
  */
 const FORMAT_VERSION = 1;

@@ -41,7 +41,7 @@ const ZEROS = new Uint8Array(RESERVED_BYTES);
 export const MAX_LOG_ENTRY_BYTES = 32 << 20;
 
 /**
- * The Raft log on disk: the write-ahead log, which replaces HDFS's edit log (`docs/reference/formats/journal.md`). The
+ * The Raft log on disk: the write-ahead log, which replaces HDFS's edit log (`docs/contributing/formats/journal.md`). The
  * journal uses group commit: appends that arrive during a write are combined into the next write, and are durable when
  * that write completes. Only one write runs at a time, so all earlier bytes are durable, and each frame records that
  * durable length. Recovery uses the length to distinguish corruption from data that was never acknowledged.

@@ -33,7 +33,7 @@ export interface DetachedSegments {
 
 /** A read error may pass, and a truncation would then have destroyed the only copy of acknowledged changes. */
 const UNREADABLE_END =
-  'the disk cannot read its end. First see "The journal of a sole namenode is damaged" in docs/guides/emergencies/damaged-member.md';
+  'the disk cannot read its end. First see "The journal of a sole namenode is damaged" in docs/recover/damaged-member.md';
 const DAMAGED_END =
   'its last write is damaged, and may have acknowledged changes that the store lacks. "rfs restore --in-place" continues without them';
 

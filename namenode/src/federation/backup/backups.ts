@@ -39,7 +39,7 @@ export interface BackupDeps {
 type WritePiece = (bytes: Uint8Array) => Task<void>;
 
 /**
- * A namenode's role in backups (docs/explanation/decisions/namenodes/backup.md). A filesystem with a single nameservice
+ * A namenode's role in backups (docs/contributing/features.md#backup-and-restore). A filesystem with a single nameservice
  * uses the same code.
  */
 export class BackupService {

@@ -3,7 +3,7 @@ import type { XAttr } from '../inodes/xattr.js';
 
 /**
  * The kind of an event, in the low bits of a record's first byte. The numbers are persistent; see
- * docs/reference/formats/store.md.
+ * docs/contributing/formats/store.md.
  */
 export const FeedEventKind = {
   MKDIR: 1,

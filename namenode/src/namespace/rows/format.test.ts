@@ -92,7 +92,7 @@ function rowsOf(harness: NamespaceHarness): string[] {
 }
 
 describe('the format of the store', () => {
-  test('the store format matches docs/reference/formats/store.md byte by byte: a change needs a new version', () => {
+  test('the store format matches docs/contributing/formats/store.md byte by byte: a change needs a new version', () => {
     assert.equal(NEWEST_LOG_VERSION, 3);
     assert.deepEqual(rowsOf(everything()), BASIC);
     const before = rowsOf(everything());

@@ -1,7 +1,7 @@
 import { idHigh, idLow } from '@rfs/base/ids';
 
 /**
- * The first byte of every key. These numbers are never reused for another table; see docs/reference/formats/store.md.
+ * The first byte of every key. These numbers are never reused for another table; see docs/contributing/formats/store.md.
  */
 export const TablePrefix = {
   META: 0x01,

@@ -16,7 +16,7 @@ export interface ReleaseLogVersions {
   readonly since: Partial<Record<CommandKind, number>>;
 }
 
-/** The version that keeps replaced files private, and has the other rules that docs/reference/formats/store.md lists for it. */
+/** The version that keeps replaced files private, and has the other rules that docs/contributing/formats/store.md lists for it. */
 export const SAFE_DEFAULTS_LOG_VERSION = 2;
 
 /** The version in which `concat` has the same limit of blocks as a write. */

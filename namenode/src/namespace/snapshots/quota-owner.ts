@@ -26,7 +26,7 @@ export interface SnapshotQuotaOwner {
 
 export const NO_SNAPSHOT_QUOTA_OWNER: SnapshotQuotaOwner = { directory: 0, policy: 0, blockBytes: 0 };
 
-/** How quotas count the entry in a row version; see docs/reference/formats/store.md. */
+/** How quotas count the entry in a row version; see docs/contributing/formats/store.md. */
 export const SnapshotQuotaMark = {
   /** The entry is not counted: it still exists, or no snapshot that quotas count has it. */
   NONE: 0,

@@ -63,7 +63,7 @@ export interface CallQueueUsage {
 
 /**
  * Shares the namenode's time between users by weighted fair queueing on the measured cost of their calls
- * (docs/explanation/decisions/namenodes/fair-call-queue.md). A call begins at once if no call is waiting and the time
+ * (docs/contributing/requests.md#the-fair-call-queue). A call begins at once if no call is waiting and the time
  * slice is not used up.
  */
 export class FairCallQueue {

@@ -59,7 +59,7 @@ interface Running {
 }
 
 /**
- * Lets one copy of a hedged call take effect (docs/explanation/decisions/namenodes/request-routing.md#hedged-calls).
+ * Lets one copy of a hedged call take effect (docs/contributing/requests.md#hedged-calls).
  * Hadoop's RequestHedgingProxyProvider sends a call to all namenodes and expects the standbys to refuse it. rfs
  * namenodes forward it, so the copies meet at the leader.
  *

@@ -57,7 +57,7 @@ export function checkNotExportedToApache(disk: Disk, directory: string): void {
   if (!disk.exists(join(directory, NODE_METADATA_FILES.exported))) return;
   throw new StartRefused(
     'this file system was exported to Apache HDFS, and rfs would delete the blocks written since the export. To ' +
-      'migrate again, see docs/guides/clusters/migration.md',
+      'migrate again, see docs/migrate/rollback.md',
   );
 }
 

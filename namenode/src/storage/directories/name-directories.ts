@@ -30,7 +30,7 @@ const PROBE_MS = 5000;
 /**
  * The directories of dfs.namenode.name.dir (NNStorage). The node works in the first one. Each additional one is a
  * redundant name directory, which receives every write of the journal, and checkpoints of the store
- * (`docs/explanation/decisions/namenodes/name-directories.md`).
+ * (`docs/contributing/state-machine.md#redundant-name-directories`).
  */
 export class NameDirectories implements RedundantNameDirectories {
   readonly first: string;

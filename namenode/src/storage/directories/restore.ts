@@ -157,7 +157,7 @@ function checkNothingIsNewer(all: readonly Found[], source: Source | undefined):
     if (!isUsable(store) || store.applied.index <= lastIndex) continue;
     const alternative =
       source === undefined
-        ? 'see "The journal of a sole namenode is damaged" in docs/guides/emergencies/damaged-member.md'
+        ? 'see "The journal of a sole namenode is damaged" in docs/recover/damaged-member.md'
         : `empty ${directory} to continue without these entries`;
     throw new StartRefused(
       `the store in ${directory} holds log entry ${store.applied.index}, but the newest journal of the name ` +

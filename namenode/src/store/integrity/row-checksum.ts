@@ -3,7 +3,7 @@ import { ByteWriter } from '@rfs/base/bytes';
 import { StoreCorruption } from '@rfs/base/store';
 import { Xxh64 } from './xxh64.js';
 
-/** A stored value ends with the checksum of its key and content (docs/reference/formats/store.md). */
+/** A stored value ends with the checksum of its key and content (docs/contributing/formats/store.md). */
 export const ROW_CHECKSUM_BYTES = 6;
 
 const KEY_LENGTH_BYTES = 2;

@@ -110,7 +110,7 @@ const QUICK_REPLACEMENT = {
   'rfs.federation.controller.dead-member': '15s',
 };
 
-/** docs/guides/clients/configuration.md gives the reasons. */
+/** docs/use/clients.md#recommended-client-configuration gives the reasons. */
 export const RECOMMENDED_CLIENT_PROPERTIES = {
   'ipc.client.rpc-timeout.ms': '60000',
   'ipc.client.connect.timeout': '5000',

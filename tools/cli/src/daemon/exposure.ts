@@ -1,4 +1,4 @@
-// An insecure cluster is exposed only as far as its operator has said (docs/guides/operations/networking.md).
+// An insecure cluster is exposed only as far as its operator has said (docs/operate/networking.md).
 import { subscribe } from 'node:diagnostics_channel';
 import { type Address, formatAddress, isLoopback } from '@rfs/base/address';
 import {
@@ -76,7 +76,7 @@ export function warnAboutOpenPorts(config: Config, log: Pick<Logger, 'warn'>): v
     if (isLoopback(address.host)) return;
     log.warn('this port is open to other machines, and the cluster has no authentication', {
       address: formatAddress(address),
-      remedy: 'secure the cluster (docs/guides/security/README.md), or trust every machine that can reach its ports',
+      remedy: 'secure the cluster (docs/secure/authentication.md), or trust every machine that can reach its ports',
     });
   });
 }

@@ -1,4 +1,4 @@
-// Runs test files (docs/guides/development/testing.md). The last line of the output is "N passed, N failed".
+// Runs test files (docs/contributing/testing.md). The last line of the output is "N passed, N failed".
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# export.sh [SEED [STEPS [KIND...]]]: the way back, as docs/guides/clusters/migration.md describes it. A random workload
+# export.sh [SEED [STEPS [KIND...]]]: the rollback, as docs/migrate/rollback.md describes it. A random workload
 # runs on rfs, whose namenode is then killed and exported. Apache's namenode starts with the same configuration, and
 # must show the same. Then the workload goes on, and all snapshots are deleted. The datanodes stay those of rfs.
 seed=${1:-1} steps=${2:-300}

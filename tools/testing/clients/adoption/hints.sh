@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Follows the advice of docs/guides/clusters/migration.md that guide.sh, ha.sh and rollback.sh do not, with one namenode of Apache
+# Follows the advice of docs/migrate/from-hdfs.md that guide.sh, ha.sh and rollback.sh do not, with one namenode of Apache
 # and one datanode. A file that nobody deletes must survive all of it.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/daemons_lib.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# round_trip.sh [FIRST_SEED [ROUNDS [STEPS]]]: one cluster moves in and back, as docs/guides/clusters/migration.md
+# round_trip.sh [FIRST_SEED [ROUNDS [STEPS]]]: one cluster moves in and back, as docs/migrate/from-hdfs.md
 # describes it, once for each seed. A random workload runs on Apache, with a checkpoint in the middle and a kill at the
 # end. rfs must show the same. After more changes and an export, Apache must show the same again. One datanode is
 # Apache's, and two are those of rfs.

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # providers.sh VERSION: the failover proxy providers of that version of Hadoop's client. Several rely on standbys to refuse
-# a change. Each change must take effect once (docs/explanation/decisions/namenodes/request-routing.md#hedged-calls).
+# a change. Each change must take effect once (docs/contributing/requests.md#hedged-calls).
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java mvn
 version=$1

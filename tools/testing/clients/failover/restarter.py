@@ -1,4 +1,4 @@
-"""python restarter.py CLUSTER_DIRECTORY RFS PROGRESS...: the rolling restart of docs/guides/operations/start-and-stop.md.
+"""python restarter.py CLUSTER_DIRECTORY RFS PROGRESS...: the rolling restart of docs/operate/start-and-stop.md.
 Jobs report their progress to the PROGRESS files, each of which must grow after each step."""
 import os
 import sys

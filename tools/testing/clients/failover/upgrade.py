@@ -1,4 +1,4 @@
-"""The scenario of upgrade.sh. A machine has namenodeN and datanodeN, as in docs/guides/operations/upgrade.md."""
+"""The scenario of upgrade.sh. A machine has namenodeN and datanodeN, as in docs/operate/upgrade.md."""
 import atexit
 import json
 import os

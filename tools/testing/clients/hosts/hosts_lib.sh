@@ -1,4 +1,4 @@
-# A cluster on the hosts of hosts.sh, configured as in docs/tutorials/three-machines.md. Scripts source this file after lib.sh.
+# A cluster on the hosts of hosts.sh, configured as in docs/start/three-machines.md. Scripts source this file after lib.sh.
 need ip nft ss unshare openssl
 export HOSTS_DIR=$work/hosts
 hosts() { bash "$clients/hosts/hosts.sh" "$@"; }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # outages.sh name_server|dual_stack|ipv6|firewall|dead_peers|slow_follower: ordinary conditions of a network that a cluster
-# with the default settings must survive, or that rfs doctor must name (docs/guides/operations/networking.md). Needs root.
+# with the default settings must survive, or that rfs doctor must name (docs/operate/networking.md). Needs root.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/hosts_lib.sh"
 need curl java

@@ -1,4 +1,4 @@
-"""consistency.py MOUNT OTHER_MOUNT: the rules of docs/explanation/mount.md that depend on the kernel."""
+"""consistency.py MOUNT OTHER_MOUNT: the rules of docs/contributing/mount.md that depend on the kernel."""
 import errno
 import mmap
 import os

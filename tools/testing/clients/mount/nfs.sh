@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache's NFS gateway in front of rfs, as in docs/guides/clients/nfs.md, with the NFS client of libnfs.
+# Apache's NFS gateway in front of rfs, as in docs/use/mount.md#nfs-gateway, with the NFS client of libnfs.
 # The gateway listens on all addresses and needs port 111. So the script runs as root in a network namespace of its own.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need ip nfs-cat unshare

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# rclone keeps a directory in step with rfs over hdfs://, as in docs/guides/clients/rclone.md.
+# rclone keeps a directory in step with rfs over hdfs://, as in docs/use/shell.md#synchronize-directories-with-rclone.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need rclone
 UP_OPTIONS="--namenodes 3"

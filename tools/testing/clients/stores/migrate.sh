@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# migrate.sh postgres|tikv: a cluster moves from LMDB to a remote store and back, as docs/guides/clusters/stores.md
+# migrate.sh postgres|tikv: a cluster moves from LMDB to a remote store and back, as docs/operate/stores.md
 # describes it.
 STORE=$1
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# PostgreSQL is away for a while, and then comes back in an older state, as docs/guides/clusters/stores.md describes it.
+# PostgreSQL is away for a while, and then comes back in an older state, as docs/operate/stores.md describes it.
 # A real Prometheus has the project's alerts.
 STORE=postgres
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"

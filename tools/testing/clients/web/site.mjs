@@ -61,7 +61,7 @@ try {
   await page.setViewportSize({ width: 390, height: 800 });
   for (const colorScheme of ['light', 'dark']) {
     await page.emulateMedia({ colorScheme });
-    await page.goto(`${site}/docs/explanation/flows.html`, { waitUntil: 'networkidle' });
+    await page.goto(`${site}/docs/contributing/requests.html`, { waitUntil: 'networkidle' });
     const shown = await page
       .locator('.diagram img:visible')
       .evaluateAll((pictures) => pictures.filter((each) => each.naturalWidth > 0).map((each) => each.className));

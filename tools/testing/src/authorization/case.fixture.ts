@@ -1,4 +1,4 @@
-// The vocabulary of the authorization matrix (docs/guides/development/testing.md#the-authorization-matrix).
+// The vocabulary of the authorization matrix (docs/contributing/testing.md#the-authorization-matrix).
 import type { AccessResult, AccessRight } from './access-result.fixture.js';
 import type { AuthzHarness } from './harness.fixture.js';
 import type { ProtectedTree } from './tree.fixture.js';

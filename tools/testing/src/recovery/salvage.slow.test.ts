@@ -127,7 +127,7 @@ test('after a power loss, whole replicas recover by themselves, and fsck -salvag
   for (const [path, lengthBytes] of Object.entries(kept))
     assert.ok((await read(path)).equals(DATA.subarray(0, lengthBytes)), path);
   assert.ok((await read('/lost+found/hole/0')).equals(DATA.subarray(2 * MIB, 2 * MIB + 8192)));
-  // The steps of docs/guides/emergencies/damaged-files.md for the copy of an encrypted file.
+  // The steps of docs/recover/damaged-files.md for the copy of an encrypted file.
   const [copy, raw] = ['/lost+found/zone/hole/0', '/.reserved/raw/zone/restored'];
   const { out: attributes } = await rfs(`fs -getfattr -d -e hex ${copy}`);
   const restored = await dfs.create(raw);

@@ -1,5 +1,5 @@
 // A relay lets a worker thread own a connection while the main thread serves its calls
-// (docs/explanation/decisions/namenodes/worker-threads.md). The worker handles the socket, TLS, SASL and the framing. For
+// (docs/contributing/threads.md#namenode-workers). The worker handles the socket, TLS, SASL and the framing. For
 // each connection that has logged in, the main thread has a `RelayedConnection`, whose socket is the relay. So it
 // authorizes, limits and dispatches relayed calls exactly as it does those of its own connections.
 import type { CompletedHandshake } from '../handshake/index.js';

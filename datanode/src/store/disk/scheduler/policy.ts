@@ -1,4 +1,4 @@
-/** The rules of the I/O scheduler, as pure functions (docs/explanation/decisions/datanodes/io-scheduler.md). */
+/** The rules of the I/O scheduler, as pure functions (docs/contributing/datanode.md#the-io-scheduler). */
 
 /**
  * The classes of requests. Each has its own slots, so a request never waits for one of another class:

@@ -40,7 +40,7 @@ export async function fetchDryRunWarnings(path: string, body: object): Promise<r
 }
 
 /**
- * The changes of the namespace at and below a path (docs/guides/data/events.md). Without the position `after`, they
+ * The changes of the namespace at and below a path (docs/data/events.md). Without the position `after`, they
  * begin now.
  */
 export function openNamespaceEventStream(path: string, after: string | undefined): EventSource {

@@ -1,7 +1,7 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { actingUserName, namenodeOrigin, openNamespaceEventStream } from '../api/index.js';
 
-/** An event of docs/guides/data/events.md. Its other fields depend on its type. */
+/** An event of docs/data/events.md. Its other fields depend on its type. */
 export interface NamespaceEvent {
   readonly index: number;
   readonly type: string;

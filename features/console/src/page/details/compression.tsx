@@ -3,7 +3,7 @@ import type { DetailsSectionProps } from './props.js';
 import { useEdits } from './use-edits.js';
 import { readXAttrs, writeXAttr } from './xattrs.js';
 
-/** The extended attribute that holds the settings of `rfs storage` as JSON (docs/guides/data/storage.md). */
+/** The extended attribute that holds the settings of `rfs storage` as JSON (docs/data/compression.md). */
 const XATTR = 'user.rfs.storage';
 
 /** A field that is left out is inherited. */

@@ -34,7 +34,7 @@ const OVERLAP_MS = 30_000;
 
 /**
  * Keeps the timeline and the charts in a file, and pulls those of the other namenodes (anti-entropy). Neither needs a
- * quorum. See docs/explanation/decisions/namenodes/timeline.md.
+ * quorum. See docs/contributing/features.md#the-consoles-timeline.
  */
 export class MonitoringArchive {
   private readonly options: MonitoringArchiveOptions;

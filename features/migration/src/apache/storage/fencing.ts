@@ -123,7 +123,7 @@ export async function fenceIfStale(directory: string, clusterId: string, lastTxi
   throw new StartRefused(
     `this file system was rolled back to Apache HDFS, which has reached transaction ${seenTxid} in ${directory}. ` +
       'rfs would delete the blocks written since the rollback. To migrate again, see ' +
-      'docs/guides/clusters/migration.md',
+      'docs/migrate/rollback.md',
   );
 }
 

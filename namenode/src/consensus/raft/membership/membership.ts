@@ -8,7 +8,7 @@ export function singleNodeMembership(peer: PeerId): Membership {
   return { voters: [peer], outgoing: [], learners: [], learnersNext: [], context: new Uint8Array(0) };
 }
 
-/** Encodes a membership as the data of a membership entry (`docs/reference/formats/journal.md`). */
+/** Encodes a membership as the data of a membership entry (`docs/contributing/formats/journal.md`). */
 export function encodeMembership(membership: Membership): Uint8Array {
   const writer = new ByteWriter(64 + membership.context.length);
   writer.uint8(VERSION);

@@ -69,7 +69,7 @@ export const OPERATOR_ADVICE_BY_CAUSE: Readonly<Record<string, OperatorAdvice>> 
     'Correct them in Ranger. If a newer version of Ranger has added a field, check what it does.',
   ),
   'policies-undecidable': advice(
-    'Rewrite the policies without scripts. docs/guides/security/ranger.md lists the supported conditions.',
+    'Rewrite the policies without scripts. docs/secure/ranger.md lists the supported conditions.',
   ),
   'backup-late': advice(
     'Check that rfs.backup.dir is writable and has free space, and that all nameservices are running.',

@@ -16,7 +16,7 @@ import { type DoctorFinding, errorFinding, okFinding } from '../../contract/inde
 import type { ClientConfig } from '../../hadoop/index.js';
 
 const TIMEOUT_MS = 5000;
-const SEE_GUIDE = 'See docs/guides/security/kerberos.md.';
+const SEE_GUIDE = 'See docs/secure/kerberos.md.';
 
 /** Checks the keytabs of this machine against the KDC, the user's ticket, and a login at each namenode. */
 export async function checkKerberos(

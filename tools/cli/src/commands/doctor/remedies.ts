@@ -8,7 +8,7 @@ export const REMEDIES_BY_STATUS_KIND: Readonly<Record<string, string>> = {
     'Keep at least two replicas of each file on different datanodes: dfs.replication, and rfs fs -setrep',
   'no-group':
     "The namenode's log shows why no Raft group accepts it. If there was a file system, mount the disks of the name " +
-    'directories, or see docs/guides/emergencies/disaster-recovery.md. If there is none yet, create it on one ' +
+    'directories, or see docs/recover/disaster-recovery.md. If there is none yet, create it on one ' +
     'namenode: stop its service, run rfs namenode --bootstrap until it serves requests, and start the service.',
   'blocks-missing':
     'Start all datanodes with their original disks. Then run rfs fsck / --explain for further steps. If fsck ' +

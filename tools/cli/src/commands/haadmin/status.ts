@@ -161,7 +161,7 @@ function stateText({ state, fetchedPercent }: RaftMemberStatus): string {
 function replacementText({ name, rpc }: Pick<RaftMemberStatus, 'name' | 'rpc'>): string {
   return (
     `The node at ${rpc} responds, but its name directory does not hold the journal of ${name}. Check that the right disk is ` +
-    'mounted. If the directory is lost, see "Replace a namenode disk" in docs/guides/emergencies/lost-disk.md.'
+    'mounted. If the directory is lost, see "Replace a namenode disk" in docs/operate/disks.md.'
   );
 }
 

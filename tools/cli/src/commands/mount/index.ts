@@ -87,7 +87,7 @@ export const mountCommand: Command = {
         "--cache-names does not work with --allow-other, because the namenode must check each user's paths",
       );
     if (process.platform !== 'linux')
-      throw new UsageError('FUSE mounts require Linux. For an alternative, see docs/guides/clients/nfs.md');
+      throw new UsageError('FUSE mounts require Linux. For an alternative, see docs/use/mount.md#nfs-gateway');
     await serve({ ...flags, words }, generic, context);
     return 0;
   },

@@ -1,5 +1,5 @@
 /**
- * main.js [--seed S] [--count N] [--only TEXT] measures the tests (npm run mutate; docs/guides/development/testing.md).
+ * main.js [--seed S] [--count N] [--only TEXT] measures the tests (npm run mutate; docs/contributing/testing.md).
  * It makes N random mutations of the compiled code, one at a time and in a copy of the project, and prints whether a
  * test notices each. With --only it tries only those of them whose path contains the text.
  */

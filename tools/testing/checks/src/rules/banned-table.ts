@@ -120,7 +120,7 @@ export const SIMULATED_LAYERS = ['runtime', 'clients', 'routing', 'federation', 
 );
 export const ASYNC_BAN_IN_SIMULATED_CODE: BannedCall = {
   ...ASYNC_BAN_IN_PURE_CODE,
-  instead: 'use a callback or a task (docs/explanation/async-code.md)',
+  instead: 'use a callback or a task (docs/contributing/threads.md#asynchronous-code)',
 };
 
 /** The seams: the files whose purpose is to make such calls. A path that ends in `/` is a directory. */

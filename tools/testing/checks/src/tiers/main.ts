@@ -1,4 +1,4 @@
-// main.js ci|release|all [OPTION...] [FILTER...] executes the runs of a tier (docs/guides/development/testing.md).
+// main.js ci|release|all [OPTION...] [FILTER...] executes the runs of a tier (docs/contributing/testing.md).
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

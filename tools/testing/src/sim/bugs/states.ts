@@ -65,7 +65,7 @@ export function localProtectedDirectoriesBug(entries: readonly LogEntry[], { wor
   });
 }
 
-/** The keys of the retry cache’s rows begin with this byte (docs/reference/formats/store.md). */
+/** The keys of the retry cache’s rows begin with this byte (docs/contributing/formats/store.md). */
 const RETRY_ROWS = 0x15;
 
 export function dropRetryCacheBug(copy: HashedMemoryStore): HashedMemoryStore {

@@ -6,7 +6,7 @@ import type { FaultGroup, FaultKind } from './kinds.js';
 /** Begins a fault of each kind in these groups. */
 export type Strikes<Group extends FaultGroup> = Readonly<Record<FaultKind<Group>, () => void>>;
 
-/** Draws the faults of a world's plan, one after another, and ends them. Their limits are in docs/explanation/simulator.md. */
+/** Draws the faults of a world's plan, one after another, and ends them. Their limits are in docs/contributing/simulator.md. */
 export class Nemesis {
   /** The number of faults that have begun. */
   count = 0;

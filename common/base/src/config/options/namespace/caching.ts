@@ -1,7 +1,7 @@
 import { defineOption } from '../../option.js';
 import { booleanSetting, durationSetting, integerSetting } from '../../option-types.js';
 
-/** The namenode's settings of centralized caching (docs/guides/data/caching.md). */
+/** The namenode's settings of centralized caching (docs/data/caching.md). */
 export const cachingOptions = {
   cachingEnabled: defineOption({
     key: 'dfs.namenode.caching.enabled',

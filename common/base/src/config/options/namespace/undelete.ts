@@ -1,7 +1,7 @@
 import { defineOption } from '../../option.js';
 import { byteSizeSetting, decimalSetting, durationSetting, integerSetting } from '../../option-types.js';
 
-/** Settings of undelete (docs/guides/data/undelete.md). */
+/** Settings of undelete (docs/data/deletion.md#undelete). */
 export const undeleteOptions = {
   deleteRetentionMs: defineOption({
     key: 'rfs.delete.retention',

@@ -10,7 +10,7 @@ import { commonPrefixBytes, type Ledger, type LedgerFile } from './ledger.js';
 
 /** After the faults, every file must be closed and have its replicas within this time. */
 const SETTLE_MS = 300_000;
-/** If blocks may be lost, the operator ends a safe mode that lasts for this long (docs/guides/emergencies/power-loss.md). */
+/** If blocks may be lost, the operator ends a safe mode that lasts for this long (docs/recover/damaged-files.md#recover-from-a-power-loss). */
 const SAFE_MODE_MS = 60_000;
 const POLL_MS = 2000;
 

@@ -9,7 +9,7 @@ import { CHECKSUM_BYTES, type DiskReplica, META_HEADER_BYTES, scanDisks } from '
 /** The directory of all files. */
 export const DIRECTORY = '/d';
 
-/** What clients have written to a file, and what they were promised (docs/explanation/guarantees.md). */
+/** What clients have written to a file, and what they were promised (docs/reference/guarantees.md). */
 export class LedgerFile {
   readonly path: string;
   readonly isStriped: boolean;

@@ -23,7 +23,7 @@ const REMOVAL_MS = 75_000;
 
 /**
  * Uses a write token for a block of a closed file, as its former writer could: to create a replica with other bytes, or to
- * reopen one. No datanode may accept that (docs/explanation/decisions/datanodes/former-writers.md).
+ * reopen one. No datanode may accept that (docs/contributing/security.md#former-writers).
  */
 export async function forgeReplica(client: ClientContext, file: LedgerFile): Promise<void> {
   const { world, ledger, dfs, random, process, network } = client;
@@ -106,9 +106,9 @@ class Forgery {
     const inspect = (): void => {
       const exists = replicasOn(machine).some((replica) => this.isIn(replica));
       if (exists && (!machine.isServing || machine.starts !== starts)) {
- ledger.distrust(file);
- return;
-}
+        ledger.distrust(file);
+        return;
+      }
       if (!exists) lastAbsentMs = scheduler.nowMs;
       if (scheduler.nowMs - lastAbsentMs > REMOVAL_MS && faults.isCalm())
         fail(new InvariantViolation('former writer', `${machine.host.name} keeps a forged replica of ${this.idText}`));
