@@ -212,6 +212,8 @@ for (const isUnverified of [false, true]) {
     const inLastDirectory = 0x1f1f00;
     await node.add([inLastDirectory]);
     fs.rmSync(node.paths(inLastDirectory).data);
+    const { finalized } = node.store.volumes[0]!.directories;
+    for (let parent = 0; parent < 32; parent++) fs.mkdirSync(`${finalized}/subdir${parent}`, { recursive: true });
     let listsLeft = 0;
     node.fixture.files.list = (directory) => {
       if (--listsLeft === 0) void node.scanners.stop();

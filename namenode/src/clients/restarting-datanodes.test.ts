@@ -52,3 +52,22 @@ for (const [role, id] of Object.entries({ leader: 1, follower: 3 })) {
     assert.equal(response.response?.block.locs.length, 1);
   });
 }
+
+test('a replacement is added to the whole pipeline, also if the namenode does not know one of its datanodes', () => {
+  const { group, locate } = started();
+  const { b: blk, locs, storageIDs } = locate().response!.locations!.lastBlock!;
+  const forgotten = { id: { ...locs[0]!.id, datanodeUuid: 'forgotten', ipAddr: '192.0.2.99' } };
+  const pipeline = {
+    existings: [forgotten],
+    existingStorageUuids: ['DS-forgotten'],
+    excludes: [],
+    numAdditionalNodes: 1,
+  };
+  const { block } = group.node(1).call('getAdditionalDatanode', { src: '/f', clientName: 'w', blk, ...pipeline })
+    .response!;
+  assert.deepEqual(
+    block.locs.map(({ id }) => id.datanodeUuid),
+    ['forgotten', locs[0]!.id.datanodeUuid],
+  );
+  assert.deepEqual([block.storageIDs, block.storageTypes.length], [['DS-forgotten', storageIDs[0]], 2]);
+});

@@ -155,3 +155,24 @@ test("a trial migration keeps all deleted replicas across restarts and on a full
   );
   await fixture.end();
 });
+
+test('a restore keeps the newest replica, in whatever order the trash has them', async () => {
+  const fixture = await withTrash([]);
+  const unfinished = DATA.subarray(0, 500);
+  // The newest batch is restored first. The unfinalized replica is shorter than the oldest one, and longer than the next.
+  for (const stamp of [1002, 1003, 1001]) {
+    const block = makeTestBlock(1, stamp);
+    if (stamp === 1003)
+      await (await createTestReplica(fixture.store, block)).write(
+        unfinished,
+        checksumsOf(TEST_CHECKSUM_FORMAT, unfinished),
+      );
+    else await storeTestReplica(fixture.store, block, stamp === 1001 ? DATA : DATA.subarray(0, 300));
+    await toTrash(fixture, 1, stamp);
+    await emptyAfter(fixture, 2 * HOUR_MS);
+  }
+  assert.equal(trashOf(fixture).batches.length, 3);
+  await restoreReplicasFromTrash(fixture.store);
+  assert.equal(fixture.store.view(1 as BlockId)?.generationStamp, 1003);
+  await fixture.end();
+});

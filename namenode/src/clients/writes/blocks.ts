@@ -35,6 +35,7 @@ import {
   toStorageRef,
 } from './block-command-inputs.js';
 import type { DatanodeAvailabilityWaitQueue } from './datanode-wait-queue.js';
+import { ExistingPipeline } from './existing-pipeline.js';
 import type { NextBlockIdPredictor } from './next-block-id-predictor.js';
 import { chooseAdditionalPipelineTargets, chooseTargetsForNewBlock, type PlacementDeps } from './placement.js';
 import type { ReplicaReportWaitQueue } from './replica-report-wait-queue.js';
@@ -306,20 +307,15 @@ export const blockWriteCalls = {
           sink.fail(file);
           return;
         }
-        const existing = resolveStorageRefs(
-          blocks,
-          request.existings.map(({ id }, i) => ({
-            datanodeUuid: id.datanodeUuid,
-            storageId: request.existingStorageUuids[i] ?? '',
-          })),
-        );
+        const pipeline = new ExistingPipeline(blocks, request);
+        const existing = pipeline.known;
         const choose = (excludes: typeof request.excludes) =>
           chooseAdditionalPipelineTargets(
             deps,
             file,
             toBlockRef(request.blk).id,
             existing,
-            excludedDatanodes(blocks, excludes),
+            excludedDatanodes(blocks, [...excludes, ...pipeline.unknownDatanodes]),
             request.numAdditionalNodes,
           );
         let storages = choose(request.excludes);
@@ -332,7 +328,7 @@ export const blockWriteCalls = {
         const block = { ...toBlockRef(request.blk), maxBytes: file.blockSizeBytes };
         const isOwn = block.id === file.last?.id && block.stamp === file.last.stamp;
         const tokens = isOwn ? deps.blockTokens.source(context, ['transfer']) : NO_BLOCK_TOKENS;
-        sink.reply({ block: locatedBlock(writing(deps, tokens), block, -1, storages) });
+        sink.reply({ block: pipeline.restoreIn(locatedBlock(writing(deps, tokens), block, -1, storages)) });
       };
       attempt();
     },

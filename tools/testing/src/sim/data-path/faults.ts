@@ -109,9 +109,9 @@ export class RealDatanodeFaults {
       });
     };
     if (aims === undefined || random.below(4) === 0) {
-fire();
-return;
-}
+      fire();
+      return;
+    }
     let changes = random.below(AIMED_CHANGES);
     for (const machine of victims)
       for (const disk of machine.disks) disk.onChange = (change) => change === aims && changes-- === 0 && fire(machine);
@@ -299,7 +299,8 @@ return;
     ]) {
       const [inode, skipped] = random.below(4) === 0 ? [replica.meta, META_HEADER_BYTES] : [replica.data, 0];
       if (inode.sizeBytes <= skipped) continue;
-      const position = skipped + random.below(inode.sizeBytes - skipped);
+      // Appends and truncates compute the checksum of the last chunk again.
+      const position = random.below(3) === 0 ? inode.sizeBytes - 1 : skipped + random.below(inode.sizeBytes - skipped);
       replica.machine.log.info('has a flipped bit', { block: replica.idText, position, isInData: skipped === 0 });
       replica.machine.hasFlippedBits = replica.machine.hasLosses = true;
       replica.disk.damage(inode, position, 1 << random.below(8));

@@ -19,8 +19,6 @@ export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: D
   const beganMs = client.process.monotonicMs();
   const untilMs = beganMs + SETTLE_MS;
   const inspect = async (file: LedgerFile): Promise<void> => {
-    if (ledger.hasLosses && client.process.monotonicMs() > beganMs + SAFE_MODE_MS)
-      await client.dfs.safeMode(SafeModeActionProto.SAFEMODE_LEAVE);
     const isClosed = await client.settleIfClosed(file);
     if (!file.mayBeDamaged && !isClosed) throw new Error('it is still open');
     if (!file.mayBeDamaged) await checkReplicas(world, ledger, client, file);
@@ -36,6 +34,8 @@ export async function auditFiles(world: DataPathWorld, ledger: Ledger, client: D
         'liveness',
         () => `after ${SETTLE_MS} ms: ${describe(error)}`,
       );
+      if (ledger.hasLosses && client.process.monotonicMs() > beganMs + SAFE_MODE_MS)
+        await client.attempt(client.dfs.safeMode(SafeModeActionProto.SAFEMODE_LEAVE));
       await pause(client.process, POLL_MS);
     }
   };

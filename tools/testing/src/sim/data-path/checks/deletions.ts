@@ -5,7 +5,8 @@ import { InvariantViolation } from '../../world/invariant.js';
 import type { SimNamenodeServices } from '../../world/types.js';
 
 /**
- * Checks the deletions in a namenode's heartbeat responses: a good replica may go only if the block keeps its replication.
+ * Checks the deletions in a namenode's heartbeat responses: a good replica may go only if the block keeps its replication,
+ * and a corrupt one only if it keeps a good one.
  * The namenode is judged by the replicas that it knows at that moment.
  */
 export function checkDeletionsOf(
@@ -22,9 +23,9 @@ export function checkDeletionsOf(
     )) {
       const { replicas = [], redundancy } = blocks.inspect(blockId as BlockId) ?? {};
       const deleted = replicas.find(({ storage }) => storage.datanode.uuid === datanodeUuid);
-      if (typeof redundancy !== 'number' || deleted === undefined || deleted.corrupt) continue;
+      if (typeof redundancy !== 'number' || deleted === undefined) continue;
       const left = replicas.filter((other) => other !== deleted && other.good).length;
-      if (left < redundancy)
+      if (left < (deleted.corrupt ? 1 : redundancy))
         fail(
           new InvariantViolation(
             'deletion',

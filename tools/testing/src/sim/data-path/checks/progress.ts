@@ -69,7 +69,7 @@ export class ProgressChecker {
     const [beganMs, earlierOutageMs] = [this.observedMs, this.outageMs];
     const wasTroubled = (part: Parameters<ProgressChecker['recordTrouble']>[0]): boolean =>
       (this.troubledMs.get(part) ?? -1) >= beganMs;
-    const { replication, blocks } = this.ledger.inodeOf(file);
+    const { replication, blocks, expected } = this.ledger.inodeOf(file);
     const [width, needed] = file.isStriped
       ? [requiredDatanodeCount(SIM_EC_POLICY), SIM_EC_POLICY.dataUnits]
       : [replication, 1];
@@ -79,7 +79,9 @@ export class ProgressChecker {
       this.ledger
         .scanDisks()(last.id)
         .filter((each) => each.stamp >= last.stamp && !each.isTorn && !each.isUnreadable);
-    const lacking = Math.max(0, width - (intact?.length ?? width));
+    const usable = Math.min(intact?.length ?? width, last?.state === 'open' ? expected.length : width);
+    // The datanodes whose replicas are missing or unusable may be no targets either.
+    const lacking = Math.max(0, width - usable);
     const replaces = !file.isStriped && plan.replacesDatanodes !== 'NEVER' && !plan.isBestEffort;
     const sick = (): DatanodeMachine[] => datanodes.filter(wasTroubled);
     return {
@@ -91,8 +93,8 @@ export class ProgressChecker {
         if (wasTroubled(client) || wasTroubled('safe mode') || this.outageMs - earlierOutageMs > TOLERATED_OUTAGE_MS)
           return false;
         // With block tokens, an outage of the namenodes may cost a pipeline one datanode (former-writers.md).
-        const lost = sick().length + Number(plan.hasBlockTokens && wasTroubled('namenodes'));
-        return lost + lacking <= width - needed && datanodes.length - lost >= (replaces ? width : needed);
+        const lost = sick().length + lacking + Number(plan.hasBlockTokens && wasTroubled('namenodes'));
+        return lost <= width - needed && datanodes.length - lost >= (replaces ? width : needed);
       },
       describe: () =>
         `since ${Math.round(beganMs)} ms, the namenodes had trouble for ${Math.round(this.outageMs - earlierOutageMs)} ms, and these datanodes: ${sick().map(({ host }) => host.name)}`,

@@ -24,6 +24,20 @@ export function checkRelease(
   const { defaultReplication, maintenanceMinReplication } = SIM_BLOCK_MANAGER_CONFIG;
   const replicasOf = ledger.scanDisks();
   for (const block of cluster.history.blocks.byId.values()) {
+    const { isStriped, replication, expected } = block.file;
+    const assertSpared = (count: number, wanted: number): void =>
+      assertInvariant(
+        count >= wanted,
+        'decommission',
+        () =>
+          `${name} reports ${leaving.registration.hostName} as ${leaving.adminState}, but ${block.id} has ${count} replicas in service instead of ${wanted}`,
+      );
+    const pipeline =
+      block.state === 'open' && block === block.file.blocks.at(-1)
+        ? expected.map(({ datanodeUuid }) => blocks.datanodes.get(datanodeUuid))
+        : [];
+    if (pipeline.includes(leaving))
+      assertSpared(pipeline.filter((each) => each?.inService).length, isStriped ? SIM_EC_POLICY.dataUnits : 1);
     if (block.state !== 'complete') continue;
     const listed = blocks.inspect(block.id as BlockId)?.replicas.filter(({ good }) => good) ?? [];
     /** The UUIDs of the datanodes that have the block or internal block. */
@@ -43,22 +57,15 @@ export function checkRelease(
     // The leader cannot protect a replica that has not been reported to it.
     const own = ids.filter((id) => listed.some((each) => each.id === id && each.storage.datanode === leaving));
     if (own.length === 0) continue;
-    const { isStriped, replication } = block.file;
     const { underMaintenance } = leaving;
-    const [count, wanted] = !isStriped
-      ? [
-          servingCountOf(block.id),
-          Math.min(replication, underMaintenance ? maintenanceMinReplication : defaultReplication),
-        ]
-      : underMaintenance
-        ? [ids.filter(servingCountOf).length, countNonEmptyDataBlocks(SIM_EC_POLICY, block.lengthBytes)]
-        : [own.filter(servingCountOf).length, own.length];
-    assertInvariant(
-      count >= wanted,
-      'decommission',
-      () =>
-        `${name} reports ${leaving.registration.hostName} as ${leaving.adminState}, but ${block.id} has ${count} replicas in service instead of ${wanted}`,
-    );
+    if (!isStriped)
+      assertSpared(
+        servingCountOf(block.id),
+        Math.min(replication, underMaintenance ? maintenanceMinReplication : defaultReplication),
+      );
+    else if (underMaintenance)
+      assertSpared(ids.filter(servingCountOf).length, countNonEmptyDataBlocks(SIM_EC_POLICY, block.lengthBytes));
+    else assertSpared(own.filter(servingCountOf).length, own.length);
   }
 }
 

@@ -7,7 +7,7 @@ const MAX_SNAPSHOTS = 8;
 
 /**
  * Takes a snapshot, and adds its copies of the open files and of `closed` to the ledger. Each must have what was flushed
- * before, unless a fault kept the leader from asking the datanodes.
+ * before, unless a fault kept the leader from asking the datanodes, or these from knowing.
  */
 export async function takeSnapshot(client: ClientContext, closed?: LedgerFile): Promise<void> {
   const { dfs, ledger, progress, process, world } = client;
@@ -28,7 +28,8 @@ export async function takeSnapshot(client: ClientContext, closed?: LedgerFile): 
     .map(({ file, flushedBytes, faults }) => ({
       path: snapshot + file.path.slice(DIRECTORY.length),
       bytes: file.bytes,
-      promisedBytes: file === closed || faults.isCalm() ? Math.min(flushedBytes, file.flushedBytes) : 0,
+      promisedBytes:
+        file === closed || (faults.isCalm() && !ledger.hasLosses) ? Math.min(flushedBytes, file.flushedBytes) : 0,
     }));
   for (const { path, bytes, promisedBytes } of copies) {
     const { lengthBytes } = (await dfs.getFileInfo(path))!;
