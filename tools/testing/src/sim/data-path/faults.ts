@@ -302,7 +302,8 @@ export class RealDatanodeFaults {
       // Appends and truncates compute the checksum of the last chunk again.
       const position = random.below(3) === 0 ? inode.sizeBytes - 1 : skipped + random.below(inode.sizeBytes - skipped);
       replica.machine.log.info('has a flipped bit', { block: replica.idText, position, isInData: skipped === 0 });
-      replica.machine.hasFlippedBits = replica.machine.hasLosses = true;
+      replica.machine.flipped.add(inode);
+      replica.machine.hasLosses = true;
       replica.disk.damage(inode, position, 1 << random.below(8));
       this.progress.recordTrouble(replica.machine);
     }

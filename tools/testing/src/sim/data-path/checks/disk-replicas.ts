@@ -35,7 +35,11 @@ export class DiskReplica {
 
   /** The disk has failed, or a flipped bit keeps the data from matching its checksums. A sync protects from neither. */
   get isUnreadable(): boolean {
-    return this.disk.condition === 'failed' || (this.machine.hasFlippedBits && this.firstDamagedOffset() >= 0);
+    const { flipped } = this.machine;
+    if (this.disk.condition === 'failed') return true;
+    // A start cuts an unfinalized replica before its damage.
+    if (!this.isFinalized && (flipped.has(this.data) || flipped.has(this.meta))) return true;
+    return flipped.size > 0 && this.firstDamagedOffset() >= 0;
   }
 
   /** The offset of the first chunk that does not match its checksum; negative if there is none. */

@@ -240,7 +240,7 @@ export class Ledger {
     const replicasOf = this.scanDisks();
     const isReadable = ({ isUnreadable }: DiskReplica): boolean => !isUnreadable;
     const hasUnreadable = this.world.datanodes.some(
-      ({ disks, hasFlippedBits }) => hasFlippedBits || disks.some(({ condition }) => condition === 'failed'),
+      ({ disks, flipped }) => flipped.size > 0 || disks.some(({ condition }) => condition === 'failed'),
     );
     for (const file of files) {
       if (file.isStriped) {

@@ -12,7 +12,7 @@ export function checkRecoveriesOf(
   blockChanges.commitBlockSynchronization = (request, sink) => {
     const { blockId, numBytes = 0 } = request.block;
     for (const replica of replicasOf(blockId)) {
-      if (replica.stamp !== request.newGenStamp || !replica.isFinalized || replica.machine.hasFlippedBits) continue;
+      if (replica.stamp !== request.newGenStamp || !replica.isFinalized || replica.machine.flipped.size > 0) continue;
       const damagedAt = replica.firstDamagedOffset();
       if (damagedAt >= Math.max(1, numBytes))
         fail(new InvariantViolation('recovery', `${replica.machine.host.name} keeps ${blockId}, torn at ${damagedAt}`));

@@ -5,7 +5,7 @@ import { type DatanodePlatform, type RunningDatanode, startDatanode } from '@rfs
 import { SIM_SUPERUSER } from '../../clients/calls.js';
 import { type ClockFaults, drawInitialWallClockMs, type SimProcess } from '../../world/process.js';
 import type { ListedDatanode } from '../../world/types.js';
-import { SimDisk } from './disk.js';
+import { SimDisk, type SimInode } from './disk.js';
 import { SimFileCalls, SimOpenFiles } from './file-calls.js';
 import type { SimSite } from './site.js';
 import { SimThreadNetwork } from './sockets.js';
@@ -36,7 +36,8 @@ export class DatanodeMachine implements ListedDatanode {
   mayExit = false;
   /** True once a disk has failed, lost unsynced data or had a bit flipped. */
   hasLosses = false;
-  hasFlippedBits = false;
+  /** The files in which a bit has flipped. */
+  readonly flipped = new Set<SimInode>();
   /** How often the program has been started. */
   starts = 0;
   private readonly site: SimSite;
