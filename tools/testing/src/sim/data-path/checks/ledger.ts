@@ -20,6 +20,8 @@ export class LedgerFile {
   /** The prefix that readers must get. The second one survives any power loss. */
   flushedBytes = 0;
   syncedBytes = 0;
+  /** The time of the last hflush or hsync. */
+  flushedMs = 0;
   /** True while the writer syncs all blocks that it ends, and no earlier block is unsynced. */
   syncsBlocks = false;
   /** False while the length is unknown, because the last writer has not closed the file. */
@@ -123,6 +125,7 @@ export class Ledger {
     const { blocks, blockSizeBytes } = this.inodeOf(file);
     const [last, pipeline] = [blocks.at(-1), this.pipelineOf(file)];
     file.flushedBytes = file.bytes.length;
+    file.flushedMs = this.world.site.scheduler.nowMs;
     if (isSynced && file.syncsBlocks) file.syncedBytes = file.bytes.length;
     const wanted = file.bytes.subarray((blocks.length - 1) * blockSizeBytes);
     for (const replica of last?.state === 'open' ? this.scanDisks()(last.id) : []) {
@@ -304,7 +307,7 @@ export class Ledger {
     }
   }
 
-  private pipelineOf(file: LedgerFile): DatanodeMachine[] {
+  pipelineOf(file: LedgerFile): DatanodeMachine[] {
     const { expected } = this.inodeOf(file);
     return this.world.datanodes.filter(({ uuid }) => expected.some(({ datanodeUuid }) => datanodeUuid === uuid));
   }

@@ -62,6 +62,11 @@ export class ProgressChecker {
     this.troubledMs.set(part, this.world.site.scheduler.nowMs);
   }
 
+  /** True if a datanode of the file's last pipeline has had no trouble since the last flush, and so knows its length. */
+  hasWitness(file: LedgerFile): boolean {
+    return this.ledger.pipelineOf(file).some((machine) => (this.troubledMs.get(machine) ?? -1) < file.flushedMs);
+  }
+
   /** Begins a window for what `client` does with the file from now on. */
   watch(file: LedgerFile, client: SimProcess): FaultWindow {
     const { datanodes, plan } = this.world;
