@@ -71,5 +71,6 @@ export { TokenSigner } from './tokens/signer.js';
 export { toBlockRef, toLoggedBlock } from './writes/block-command-inputs.js';
 export { reportedReplicas } from './writes/blocks.js';
 export { DatanodeAvailabilityWaitQueue } from './writes/datanode-wait-queue.js';
+export { DroppedDatanodes } from './writes/dropped-datanodes.js';
 export { NextBlockIdPredictor } from './writes/next-block-id-predictor.js';
 export { ReplicaReportWaitQueue } from './writes/replica-report-wait-queue.js';

@@ -13,6 +13,7 @@ import {
   type Caller,
   CommandKind,
   type CommandMessage,
+  getFileForRecovery,
   getFileOfLeaseHolder,
   mayAccessFileBlocks,
   type StorageRef,
@@ -35,6 +36,7 @@ import {
   toStorageRef,
 } from './block-command-inputs.js';
 import type { DatanodeAvailabilityWaitQueue } from './datanode-wait-queue.js';
+import type { DroppedDatanodes } from './dropped-datanodes.js';
 import { ExistingPipeline } from './existing-pipeline.js';
 import type { NextBlockIdPredictor } from './next-block-id-predictor.js';
 import { chooseAdditionalPipelineTargets, chooseTargetsForNewBlock, type PlacementDeps } from './placement.js';
@@ -46,6 +48,7 @@ export interface BlockWriteDeps extends MutatingCallDeps, PlacementDeps {
   readonly waits: ReplicaReportWaitQueue;
   readonly datanodeWaits: DatanodeAvailabilityWaitQueue;
   readonly blockIds: NextBlockIdPredictor;
+  readonly dropped: DroppedDatanodes;
   readonly wakeBlocks: () => void;
   readonly poolId: () => string;
 }
@@ -140,7 +143,14 @@ export const blockWriteCalls = {
         const chosen =
           file === undefined || isRetry
             ? []
-            : chooseTargetsForNewBlock(deps, src, file, deps.blockIds.next(file.redundancy), request);
+            : chooseTargetsForNewBlock(
+                deps,
+                src,
+                file,
+                deps.blockIds.next(file.redundancy),
+                request,
+                deps.dropped.of(file.id),
+              );
         // A node that no longer leads must not refuse the call itself: the log sends it to the new leader.
         const refused = isFailure(chosen) && deps.proposer.leading ? chosen : undefined;
         if (refused !== undefined) {
@@ -277,13 +287,12 @@ export const blockWriteCalls = {
         inodeId,
         storages,
       };
-      deps.proposer.propose(
-        CommandKind.UPDATE_PIPELINE,
-        command,
-        caller,
-        context,
-        new CommandReplySink(sink, emptyResponse),
-      );
+      const before = getFileForRecovery(deps.machine.tree, inodeId)?.expected ?? [];
+      const respond = () => {
+        deps.dropped.record(inodeId, before, storages);
+        return emptyResponse();
+      };
+      deps.proposer.propose(CommandKind.UPDATE_PIPELINE, command, caller, context, new CommandReplySink(sink, respond));
     },
   },
   getAdditionalDatanode: {

@@ -28,6 +28,7 @@ export interface PlacementHints {
 /**
  * Chooses storages for a new block of the file, in pipeline order. Refuses when there are too few
  * (BlockManager.chooseTarget4NewBlock).
+ * @param dropped these are taken only if there are too few others, and a silent one only if the call would fail without it
  */
 export function chooseTargetsForNewBlock(
   deps: PlacementDeps,
@@ -35,6 +36,7 @@ export function chooseTargetsForNewBlock(
   file: FileForWriting,
   blockId: BlockId,
   hints: PlacementHints,
+  dropped: readonly Datanode[] = [],
 ): DatanodeStorageInfo[] | Failure {
   const { blocks, clock } = deps;
   const excluded = excludedDatanodes(blocks, hints.excludeNodes);
@@ -55,15 +57,22 @@ export function chooseTargetsForNewBlock(
     // HDFS's clients have an option to avoid the local rack, but their protocol cannot send it.
     avoidLocalRack: false,
   };
-  let targets = blocks.chooseTargets(request, clock.monotonicMs());
-  // After an abandoned block, the last one is committed. Then all exclusions hold, because a writer has few attempts.
-  const isFirstAttempt = file.last?.state === StoredBlockState.UNDER_CONSTRUCTION;
-  if (targets.length < request.replicas && excluded.length > 0 && isFirstAttempt) {
-    const current = excludedDatanodes(blocks, currentNewBlockExclusions(deps, hints.excludeNodes));
-    targets = blocks.chooseTargets({ ...request, excluded: current }, clock.monotonicMs());
-  }
   const { redundancy } = file;
   const least = isStriped(redundancy) ? redundancy.dataUnits : deps.machine.limits.minReplication;
+  const chooseWithout = (...lists: (readonly Datanode[])[]): DatanodeStorageInfo[] =>
+    blocks.chooseTargets({ ...request, excluded: lists.flat() }, clock.monotonicMs());
+  let targets =
+    dropped.length === 0 ? blocks.chooseTargets(request, clock.monotonicMs()) : chooseWithout(excluded, dropped);
+  // After an abandoned block, the last one is committed. Then all exclusions hold, because a writer has few attempts.
+  const mayForgive = excluded.length > 0 && file.last?.state === StoredBlockState.UNDER_CONSTRUCTION;
+  if (targets.length < request.replicas && (mayForgive || dropped.length > 0)) {
+    const current = mayForgive
+      ? excludedDatanodes(blocks, currentNewBlockExclusions(deps, hints.excludeNodes))
+      : excluded;
+    const silent = dropped.filter(({ isSilent }) => isSilent);
+    targets = chooseWithout(current, silent);
+    if (targets.length < least && silent.length > 0) targets = chooseWithout(current);
+  }
   if (targets.length >= least) return targets;
   const live = blocks.datanodes.liveCount;
   const excludedText = excluded.length === 0 ? 'no' : String(excluded.length);

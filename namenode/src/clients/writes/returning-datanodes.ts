@@ -14,7 +14,7 @@ interface Deps {
 /** A restart may take 30 s after a stop of up to 8 s. A follower waits 60 s for a call that it has forwarded. */
 const RETURN_TIMEOUT_MS = 40_000;
 /** The default of dfs.client.write.exclude.nodes.cache.expiry.interval.millis. */
-const EXCLUSION_EXPIRY_MS = 600_000;
+export const EXCLUSION_EXPIRY_MS = 600_000;
 
 /**
  * Omits the exclusions of datanodes that have returned since a namenode described them to the writer, and are still back.

@@ -35,6 +35,7 @@ import {
   ChangeFeedPageCache,
   createStartupSafeModeCheck,
   DatanodeAvailabilityWaitQueue,
+  DroppedDatanodes,
   EdekCache,
   FlushedLengthCollector,
   type KeyProvider,
@@ -175,6 +176,7 @@ export interface ClientLayer
   readonly onMainThread: () => ClientLayer;
   readonly replicas: ReplicaLocator;
   readonly blockIds: NextBlockIdPredictor;
+  readonly dropped: DroppedDatanodes;
   readonly knownStorages: KnownStorages;
   readonly listingCache: ListingCache;
   readonly snapshotDiffs: SnapshotDiffService;
@@ -234,6 +236,7 @@ export function createClientLayer(
     scans,
     wakeBlocks,
     blockIds: new NextBlockIdPredictor(machine),
+    dropped: new DroppedDatanodes(blocks, clock),
     knownStorages,
     listingCache: new ListingCache(),
     snapshotDiffs: new SnapshotDiffService(machine, scans, clock),

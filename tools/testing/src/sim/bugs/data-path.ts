@@ -162,6 +162,18 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
     ],
     patches: [{ module: FINAL_CHECK, right: '!this.options.mayLeave', wrong: 'true' }],
   },
+  'a new block goes to the datanode that the last pipeline has dropped': {
+    needs: [
+      scenario('silent datanode'),
+      real(
+        (plan) =>
+          plan.silence === "pause a datanode's workers" &&
+          plan.socketTimeoutMs === 60_000 &&
+          plan.writeBytes >= plan.blockBytes / 2,
+      ),
+    ],
+    patches: [{ module: 'namenode/dist/clients/writes/blocks.js', right: 'deps.dropped.of(file.id)', wrong: '[]' }],
+  },
   'an outage of the namenodes breaks a pipeline': {
     needs: [scenario('paused namenodes')],
     patches: [{ module: FINAL_CHECK, right: 'this.postponedMs < MAX_POSTPONED_MS', wrong: 'false' }],
@@ -177,23 +189,121 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
       },
     ],
   },
-  "a datanode leaves while it is the only one in the pipeline of an open block": { needs: [frequent('empty a datanode', 'maintain a datanode'), singleReplicas, spareDatanodes], patches: [{"module": "namenode/dist/blocks/redundancy/datanode-admin-manager.js", "right": "storage.datanode.inService", "wrong": "storage.datanode.alive"}] },
-  "a datanode that is leaving is never the source of a copy": { needs: [frequent('empty a datanode'), singleReplicas, spareDatanodes], patches: [{"module": "namenode/dist/blocks/repair/replica-planner.js", "after": "isGoodReplica(one) && ", "right": "isStorageReadable(one.bits)", "wrong": "isStorageReadable(one.bits) && one.storage.datanode.inService"}] },
-  "an append or a truncate gives a damaged last chunk a valid checksum": { needs: [frequent('damage replicas'), does('append'), manyVictims], patches: [{"module": "datanode/dist/store/content/last-chunk.js", "right": "longestPrefixMatchingCrc(format, chunk, sum.readUInt32BE(0)) < partial", "wrong": "chunk.length < partial"}] },
-  "a repair in place keeps the damage of the last chunk": { needs: [frequent('damage replicas')], patches: [{"module": "datanode/dist/transfer/replica-pull/pull.js", "after": "differingChunks(old.tree(format), theirs, ", "right": "chunks", "wrong": "Math.floor(lengthBytes / format.bytesPerChecksum)"}, {"module": "datanode/dist/transfer/replica-pull/pull.js", "after": "confirms: present !== null }, ", "right": "digest", "wrong": "hasSameStamp ? void 0 : digest"}] },
-  "a block without a good replica loses its corrupt ones": { needs: [frequent('damage replicas'), manyVictims], patches: [{"module": "namenode/dist/blocks/deletion/surplus-replicas.js", "right": "usable >= config.minReplication && live + corrupt > expected", "wrong": "usable + corrupt >= config.minReplication && live + corrupt >= expected"}, {"module": "namenode/dist/blocks/deletion/replica-deleter.js", "after": "this.counts.stale === 0 && ", "right": "this.counts.usable", "wrong": "this.counts.usable + this.counts.corrupt"}] },
-  "the namenode confirms the former writer of a complete block": { needs: [does('forge')], patches: [{"module": "namenode/dist/datanodes/writer-check.js", "right": "WriterStatus.COMPLETED", "wrong": "WriterStatus.WRITING"}] },
-  "a fresh token skips the check of the writer before the finalization": { needs: [does('forge')], patches: [{"module": "datanode/dist/transfer/receiving/write-operation.js", "after": "const check = ", "right": "writer === void 0", "wrong": "writer === void 0 || stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0 && service.access.isFresh(token)"}] },
+  'a datanode leaves while it is the only one in the pipeline of an open block': {
+    needs: [frequent('empty a datanode', 'maintain a datanode'), singleReplicas, spareDatanodes],
+    patches: [
+      {
+        module: 'namenode/dist/blocks/redundancy/datanode-admin-manager.js',
+        right: 'storage.datanode.inService',
+        wrong: 'storage.datanode.alive',
+      },
+    ],
+  },
+  'a datanode that is leaving is never the source of a copy': {
+    needs: [frequent('empty a datanode'), singleReplicas, spareDatanodes],
+    patches: [
+      {
+        module: 'namenode/dist/blocks/repair/replica-planner.js',
+        after: 'isGoodReplica(one) && ',
+        right: 'isStorageReadable(one.bits)',
+        wrong: 'isStorageReadable(one.bits) && one.storage.datanode.inService',
+      },
+    ],
+  },
+  'an append or a truncate gives a damaged last chunk a valid checksum': {
+    needs: [frequent('damage replicas'), does('append'), manyVictims],
+    patches: [
+      {
+        module: 'datanode/dist/store/content/last-chunk.js',
+        right: 'longestPrefixMatchingCrc(format, chunk, sum.readUInt32BE(0)) < partial',
+        wrong: 'chunk.length < partial',
+      },
+    ],
+  },
+  'a repair in place keeps the damage of the last chunk': {
+    needs: [frequent('damage replicas')],
+    patches: [
+      {
+        module: 'datanode/dist/transfer/replica-pull/pull.js',
+        after: 'differingChunks(old.tree(format), theirs, ',
+        right: 'chunks',
+        wrong: 'Math.floor(lengthBytes / format.bytesPerChecksum)',
+      },
+      {
+        module: 'datanode/dist/transfer/replica-pull/pull.js',
+        after: 'confirms: present !== null }, ',
+        right: 'digest',
+        wrong: 'hasSameStamp ? void 0 : digest',
+      },
+    ],
+  },
+  'a block without a good replica loses its corrupt ones': {
+    needs: [frequent('damage replicas'), manyVictims],
+    patches: [
+      {
+        module: 'namenode/dist/blocks/deletion/surplus-replicas.js',
+        right: 'usable >= config.minReplication && live + corrupt > expected',
+        wrong: 'usable + corrupt >= config.minReplication && live + corrupt >= expected',
+      },
+      {
+        module: 'namenode/dist/blocks/deletion/replica-deleter.js',
+        after: 'this.counts.stale === 0 && ',
+        right: 'this.counts.usable',
+        wrong: 'this.counts.usable + this.counts.corrupt',
+      },
+    ],
+  },
+  'the namenode confirms the former writer of a complete block': {
+    needs: [does('forge')],
+    patches: [
+      {
+        module: 'namenode/dist/datanodes/writer-check.js',
+        right: 'WriterStatus.COMPLETED',
+        wrong: 'WriterStatus.WRITING',
+      },
+    ],
+  },
+  'a fresh token skips the check of the writer before the finalization': {
+    needs: [does('forge')],
+    patches: [
+      {
+        module: 'datanode/dist/transfer/receiving/write-operation.js',
+        after: 'const check = ',
+        right: 'writer === void 0',
+        wrong:
+          'writer === void 0 || stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0 && service.access.isFresh(token)',
+      },
+    ],
+  },
   'each pipeline recovery with block tokens is refused': {
     needs: [scenario('mixed'), real(({ hasBlockTokens }) => hasBlockTokens)],
-    patches: [{ module: 'datanode/dist/transfer/receiving/write-operation.js', right: 'stampOf(request) || block.generationStamp', wrong: 'stage === Stage.PIPELINE_SETUP_STREAMING_RECOVERY ? 0 : stampOf(request) || block.generationStamp' }],
+    patches: [
+      {
+        module: 'datanode/dist/transfer/receiving/write-operation.js',
+        right: 'stampOf(request) || block.generationStamp',
+        wrong: 'stage === Stage.PIPELINE_SETUP_STREAMING_RECOVERY ? 0 : stampOf(request) || block.generationStamp',
+      },
+    ],
   },
   'close does not sync the names of a replica': {
-    patches: [{ module: 'datanode/dist/store/writing/finalize.js', after: 'await ', right: 'volume.syncFinalized(blockId)', wrong: 'undefined' }],
+    patches: [
+      {
+        module: 'datanode/dist/store/writing/finalize.js',
+        after: 'await ',
+        right: 'volume.syncFinalized(blockId)',
+        wrong: 'undefined',
+      },
+    ],
   },
   'a snapshot lacks flushed bytes': {
     needs: [does('snapshot'), flushes],
-    patches: [{ module: 'namenode/dist/clients/snapshots/flushed-lengths.js', right: 'lengthBytes > block.lengthBytes', wrong: 'false' }],
+    patches: [
+      {
+        module: 'namenode/dist/clients/snapshots/flushed-lengths.js',
+        right: 'lengthBytes > block.lengthBytes',
+        wrong: 'false',
+      },
+    ],
   },
 };
 

@@ -13,7 +13,12 @@ export const REAL_CLIENT_LEASES = { softMs: 60_000, hardMs: 70_000 };
  */
 const SCENARIOS = ['rolling restart', 'silent datanode', 'short pauses', 'stalled disks', 'paused namenodes'] as const;
 /** How the datanode of the scenario 'silent datanode' fails. */
-const SILENCES = ['pause a datanode', 'isolate a datanode', 'cut a datanode off the namenodes'] as const;
+const SILENCES = [
+  'pause a datanode',
+  "pause a datanode's workers",
+  'isolate a datanode',
+  'cut a datanode off the namenodes',
+] as const;
 const JOBS = [
   'create',
   'append',

@@ -17,6 +17,8 @@ export class FileWriter {
   private readonly file: LedgerFile;
   private readonly stream: DfsOutputStream;
   private readonly faults: FaultWindow;
+  /** The time for which the calls of the stream have waited while they were protected. */
+  private waitedMs = 0;
 
   constructor(client: ClientContext, file: LedgerFile, stream: DfsOutputStream) {
     this.client = client;
@@ -76,7 +78,11 @@ export class FileWriter {
     checkPipeline();
     const hasSynced = syncsBlocks && file.bytes.length > openedBytes;
     // A datanode in trouble may have finalized a replica without acknowledging it.
-    ledger.closed(file, file.isStriped ? 0 : firstBlockAt / plan.blockBytes, (machine) => hasSynced && this.faults.hasSpared(machine));
+    ledger.closed(
+      file,
+      file.isStriped ? 0 : firstBlockAt / plan.blockBytes,
+      (machine) => hasSynced && this.faults.hasSpared(machine),
+    );
   }
 
   /** Returns a check that no stalled disk or paused namenode has broken the pipeline that is open now. Each recovery changes the stamp. */
@@ -127,10 +133,13 @@ export class FileWriter {
     const tookMs = Math.round(this.client.process.monotonicMs() - beganMs);
     this.client.log.info(step, { path, lengthBytes: bytes.length, tookMs });
     if (step !== 'write') this.client.world.count('flushes');
+    if (!isProtected) return;
+    // In a rolling restart, each call may meet another datanode's restart.
+    this.waitedMs = tookMs + (plan.scenario === 'silent datanode' ? this.waitedMs : 0);
     assertInvariant(
-      !isProtected || tookMs <= longestTimeoutMs(plan) + TIMEOUT_SLACK_MS,
+      this.waitedMs <= longestTimeoutMs(plan) + TIMEOUT_SLACK_MS,
       'timeout',
-      () => `a ${plan.scenario} delays the ${step} of ${path} by ${tookMs} ms`,
+      () => `a ${plan.scenario} delays the writer of ${path} by ${this.waitedMs} ms, ${tookMs} of them in its ${step}`,
     );
   }
 }
