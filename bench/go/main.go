@@ -49,6 +49,7 @@ var (
 
 	wrong, failed, retried tally
 	writerChecks           atomic.Int64
+	writerCheckCalls       atomic.Int64
 )
 
 // tally counts events, and describes the first few.
@@ -79,17 +80,18 @@ func (t *tally) take() (taken events) {
 
 // result is described by CapacityResult in bench/src/capacity/generator.ts.
 type result struct {
-	Count        int     `json:"count"`
-	Seconds      float64 `json:"seconds"`
-	P50Ms        float64 `json:"p50Ms"`
-	P99Ms        float64 `json:"p99Ms"`
-	MaxMs        float64 `json:"maxMs"`
-	Evenness     float64 `json:"evenness"`
-	WriterChecks int64   `json:"writerChecks"`
-	CPUSeconds   float64 `json:"cpuSeconds"`
-	Wrong        events  `json:"wrong"`
-	Failed       events  `json:"failed"`
-	Retried      events  `json:"retried"`
+	Count            int     `json:"count"`
+	Seconds          float64 `json:"seconds"`
+	P50Ms            float64 `json:"p50Ms"`
+	P99Ms            float64 `json:"p99Ms"`
+	MaxMs            float64 `json:"maxMs"`
+	Evenness         float64 `json:"evenness"`
+	WriterChecks     int64   `json:"writerChecks"`
+	WriterCheckCalls int64   `json:"writerCheckCalls"`
+	CPUSeconds       float64 `json:"cpuSeconds"`
+	Wrong            events  `json:"wrong"`
+	Failed           events  `json:"failed"`
+	Retried          events  `json:"retried"`
 }
 
 func main() {

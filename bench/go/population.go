@@ -90,6 +90,7 @@ func (p *population) run(count int, operations plan) result {
 	}
 	outcome.CPUSeconds = (cpuTime() - cpuBefore).Seconds()
 	outcome.WriterChecks = writerChecks.Swap(0)
+	outcome.WriterCheckCalls = writerCheckCalls.Swap(0)
 	outcome.Wrong, outcome.Failed, outcome.Retried = wrong.take(), failed.take(), retried.take()
 	all := slices.Concat(latencies...)
 	if outcome.Count = len(all); outcome.Count > 0 {

@@ -12,6 +12,9 @@ const BUDGETS = {
   'jobs of the thread pool for a small block': { budget: 12, slack: 0 },
   'messages between threads for a small block': { budget: 23, slack: 0 },
   'wake-ups between threads for a small block': { budget: 10, slack: 0 },
+  // Each datanode also checks the writer once.
+  'messages between threads for a small block with tokens': { budget: 27, slack: 0 },
+  'wake-ups between threads for a small block with tokens': { budget: 14, slack: 0 },
   // The calls create, addBlock and complete.
   'store rows written for a new file': { budget: 17, slack: 0 },
   'store reads for a new file': { budget: 5, slack: 0 },

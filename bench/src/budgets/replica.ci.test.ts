@@ -17,17 +17,7 @@ const DATA = Buffer.alloc(4096, 'rfs');
 const skip = process.getuid?.() !== 0 && 'strace needs root to attach to the datanodes';
 
 test('datanodes stay within their budgets for a block of 4 KB with two replicas', { skip }, async (t) => {
-  process.env.RFS_NODE_FLAGS = `--require ${join(import.meta.dirname, 'thread-probe.js')}`;
-  const properties = {
-    'dfs.replication': String(REPLICAS),
-    'rfs.datanode.workers': '1',
-    // On a busy machine, each block would otherwise have a heartbeat and a report of a slow write.
-    'dfs.heartbeat.interval': '600',
-    'dfs.datanode.slow.io.warning.threshold.ms': '600000',
-  };
-  const options = { peers: ['rfs'], datanodes: REPLICAS, properties, cores: SERVER_AND_LOAD_CORES };
-  const blocks = await withAllSystemsRunning(options, ([cluster]) => traceWrites(cluster!));
-  assert.equal(blocks.length, FILES);
+  const blocks = await traceCluster({});
   for (const [kind, name] of [
     ['file', 'system calls on files for a small block'],
     ['socket', 'system calls on sockets for a small block'],
@@ -37,6 +27,29 @@ test('datanodes stay within their budgets for a block of 4 KB with two replicas'
   ] as const)
     await checkBudget(t, name, medianTally(blocks, kind), 1);
 });
+
+test('datanodes stay within their budgets for such a block with block tokens', { skip }, async (t) => {
+  const blocks = await traceCluster({ 'dfs.block.access.token.enable': 'true' });
+  await checkBudget(t, 'messages between threads for a small block with tokens', medianTally(blocks, 'message'), 1);
+  await checkBudget(t, 'wake-ups between threads for a small block with tokens', medianTally(blocks, 'wake-up'), 1);
+});
+
+/** Starts a cluster with additional settings, and returns what its datanodes have done for each block. */
+async function traceCluster(settings: Readonly<Record<string, string>>): Promise<Event[][]> {
+  process.env.RFS_NODE_FLAGS = `--require ${join(import.meta.dirname, 'thread-probe.js')}`;
+  const properties = {
+    'dfs.replication': String(REPLICAS),
+    'rfs.datanode.workers': '1',
+    // On a busy machine, each block would otherwise have a heartbeat and a report of a slow write.
+    'dfs.heartbeat.interval': '600',
+    'dfs.datanode.slow.io.warning.threshold.ms': '600000',
+    ...settings,
+  };
+  const options = { peers: ['rfs'], datanodes: REPLICAS, properties, cores: SERVER_AND_LOAD_CORES };
+  const blocks = await withAllSystemsRunning(options, ([cluster]) => traceWrites(cluster!));
+  assert.equal(blocks.length, FILES);
+  return blocks;
+}
 
 interface Event {
   readonly kind: string;

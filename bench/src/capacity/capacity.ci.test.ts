@@ -45,6 +45,7 @@ test('with block tokens, each replica of several users costs a check of its writ
   const result = await generator('fill 100 20 3');
   assertCorrect(result);
   assert.equal(result.writerChecks, 3 * result.count);
+  assert.ok(result.writerCheckCalls < result.writerChecks, 'concurrent checks share calls');
   assertCorrect(await generator('verify 3'));
 });
 

@@ -20,8 +20,9 @@ export interface CapacityResult {
   readonly maxMs: number;
   /** The rate of a client at the slowest namenode, divided by that at the fastest: 1 if no namenode starves its clients. */
   readonly evenness: number;
-  /** The number of `rfsCheckWriter` calls that have succeeded. */
+  /** The number of writer checks that have succeeded, and of the `rfsCheckWriter` calls that were sent. */
   readonly writerChecks: number;
+  readonly writerCheckCalls: number;
   /** The CPU time of the generator itself. */
   readonly cpuSeconds: number;
   /** Responses that contradict an acknowledged change. */

@@ -76,6 +76,7 @@ export class DataLayer {
   private readonly disks: Disks;
   private readonly slots: ShortCircuitRegistry;
   private readonly shared: CrossWorkerLimits;
+  private readonly writers: ClientWriterChecks;
   /** The IP address or wildcard on which the data port listens. `listen` sets this field and `dataPort`. */
   dataHost = '';
   private dataPort = 0;
@@ -99,6 +100,12 @@ export class DataLayer {
     this.counters = transferCountersForThread(this.shared.counters, 0);
     this.slots = new ShortCircuitRegistry(env.random.fork('segments'));
     this.cache = openReplicaCache(base, this.slots);
+    this.writers = new ClientWriterChecks({
+      clock,
+      store: () => this.service.store,
+      namenodes: (block) => this.namenodes.callersFor(block),
+      onFailingChanged: () => this.updateWorkers(),
+    });
     this.namenodes = new BlockPoolService({
       log: env.log,
       nowMs: () => clock.monotonicMs(),
@@ -201,11 +208,7 @@ export class DataLayer {
     const count = workerCount(config);
     const shards = Array.from({ length: count }, () => newWorkerHistogramMemory(latencies));
     const datanodes = new KnownDatanodeAddresses(() => this.namenodes.namenodes, clock, log);
-    const writers = new ClientWriterChecks({
-      clock,
-      store: () => this.service.store,
-      namenodes: (block) => this.namenodes.callersFor(block),
-    });
+    const { writers } = this;
     this.base.lifecycle.add('writer checks', () => writers.stop());
     const deps = {
       writers,
@@ -247,6 +250,7 @@ export class DataLayer {
       disks: diskSet.shared,
       keys: access.knownKeys,
       revocations: revocations?.revokedAtMs ?? new Map(),
+      isWriterCheckFailing: this.writers.isFailing,
       pool: pool && { poolId: pool.store.poolId, versions: pool.store.versions.cells, datanodeUuid, dataPort },
     };
   }

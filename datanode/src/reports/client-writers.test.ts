@@ -25,7 +25,12 @@ function namenode(status?: WriterStatus) {
     calls: 0,
     call: ((_protocol, _name, _request, done) => {
       fake.calls++;
-      done((fake.status === undefined ? failure('ConnectException', 'down') : { status: fake.status }) as never, 0);
+      done(
+        (fake.status === undefined
+          ? failure('ConnectException', 'down')
+          : { status: fake.status, additionalStatuses: [] }) as never,
+        0,
+      );
     }) as RpcCaller['call'],
   };
   return fake;
@@ -35,7 +40,12 @@ async function start(t: TestContext, ...nameservices: RpcCaller[][]) {
   const fixture = await new ReplicaStoreFixture(1).start();
   t.after(() => fixture.end());
   const clock = new VirtualClock();
-  const checks = new ClientWriterChecks({ clock, store: () => fixture.store, namenodes: () => nameservices });
+  const checks = new ClientWriterChecks({
+    clock,
+    store: () => fixture.store,
+    namenodes: () => nameservices,
+    onFailingChanged: () => undefined,
+  });
   return { store: fixture.store, clock, checks };
 }
 

@@ -2,7 +2,7 @@ import { type Clock, PeriodicTask } from '@rfs/base/env';
 import { RfsWriterStatusProto as WriterStatus } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import { type Block, deleteReplica, type ReplicaStore, type UnfinalizedReplica } from '../store/index.js';
-import { blockToProto } from '../transfer/index.js';
+import { WriterCheckBatcher } from './writer-check-batcher.js';
 import { requestWriterStatus } from './writer-status.js';
 
 /** How often the writers of unfinalized replicas that have grown are checked. */
@@ -13,6 +13,8 @@ export interface ClientWriterChecksOptions {
   readonly store: () => ReplicaStore;
   /** The namenodes of each nameservice, in the order in which they are asked about this block. */
   readonly namenodes: (block: Block) => readonly (readonly RpcCaller[])[];
+  /** Called after `isFailing` has changed. */
+  readonly onFailingChanged: () => void;
 }
 
 /**
@@ -25,6 +27,7 @@ export class ClientWriterChecks {
   private readonly options: ClientWriterChecksOptions;
   /** The replicas that clients have opened, with the length that each had while its user was known to be the writer. */
   private readonly watched = new WeakMap<UnfinalizedReplica, { readonly user: string; confirmedBytes: number }>();
+  private readonly batchers = new WeakMap<RpcCaller, WriterCheckBatcher>();
   private readonly rechecks: PeriodicTask;
 
   constructor(options: ClientWriterChecksOptions) {
@@ -34,10 +37,16 @@ export class ClientWriterChecks {
 
   /** True if the user is writing the block, with this generation stamp or an older one. Undefined if no namenode says. */
   async isWriter(block: Block, user: string): Promise<boolean | undefined> {
-    const { clock, store, namenodes } = this.options;
-    const replica = store().openReplica(block.blockId);
-    const status = await requestWriterStatus(clock, namenodes(block), { block: blockToProto(block), user });
-    this.isFailing = status === undefined;
+    const { clock, store, namenodes, onFailingChanged } = this.options;
+    const { poolId, blockId, generationStamp } = block;
+    const replica = store().openReplica(blockId);
+    const batchers = namenodes(block).map((peers) => peers.map((namenode) => this.batcherOf(namenode)));
+    // The length is left out: a client chooses it, and an invalid one must not fail the other checks of a batch.
+    const status = await requestWriterStatus(clock, batchers, { block: { poolId, blockId, generationStamp }, user });
+    if (this.isFailing !== (status === undefined)) {
+      this.isFailing = status === undefined;
+      onFailingChanged();
+    }
     if (status === WriterStatus.COMPLETED && replica !== undefined && this.watched.has(replica))
       void this.deleteLate(replica, block);
     return status === undefined ? undefined : status === WriterStatus.WRITING;
@@ -51,6 +60,12 @@ export class ClientWriterChecks {
 
   stop(): void {
     this.rechecks.stop();
+  }
+
+  private batcherOf(namenode: RpcCaller): WriterCheckBatcher {
+    const batcher = this.batchers.get(namenode) ?? new WriterCheckBatcher(this.options.clock, namenode);
+    this.batchers.set(namenode, batcher);
+    return batcher;
   }
 
   private async recheck(signal: AbortSignal): Promise<void> {

@@ -5,6 +5,7 @@ import { VirtualClock } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import { RfsWriterStatusProto as WriterStatus } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
+import { WriterCheckBatcher } from './writer-check-batcher.js';
 import { requestWriterStatus } from './writer-status.js';
 
 const { WRITING, UNKNOWN_BLOCK } = WriterStatus;
@@ -26,14 +27,15 @@ async function run(...nameservices: (Behaviour | ((nowMs: number) => Behaviour))
         const fail = () => done(failure('IOException', 'no status'), 0);
         if (status === 'frozen') clock.setTimer(TIMEOUT_MS, fail);
         else if (status === 'refuses') fail();
-        else done({ status } as never, 0);
+        else done({ status, additionalStatuses: [] } as never, 0);
       };
       const namenode = { calls: 0, call };
       return namenode;
     }),
   );
   let tookMs: number | undefined;
-  const requested = requestWriterStatus(clock, namenodes, REQUEST).finally(() => {
+  const batchers = namenodes.map((peers) => peers.map((namenode) => new WriterCheckBatcher(clock, namenode)));
+  const requested = requestWriterStatus(clock, batchers, REQUEST).finally(() => {
     tookMs = elapsedMs();
   });
   for (await nextIteration(); tookMs === undefined; await nextIteration()) clock.advance(250);

@@ -1,7 +1,6 @@
 import { type Clock, PeriodicTask } from '@rfs/base/env';
-import { isFailure } from '@rfs/base/failure';
-import { type RfsCheckWriterRequestProto, RfsWriterStatusProto as WriterStatus } from '@rfs/protocol/messages';
-import { callAsync, protocols, type RpcCaller } from '@rfs/protocol/rpc';
+import { type RfsWriterCheckProto, RfsWriterStatusProto as WriterStatus } from '@rfs/protocol/messages';
+import type { WriterCheckBatcher } from './writer-check-batcher.js';
 
 /** A leader responds within milliseconds, and its replacement takes longer than this. */
 const HEDGING_DELAY_MS = 250;
@@ -15,12 +14,12 @@ const HEDGING_DELAY_MS = 250;
  */
 export function requestWriterStatus(
   clock: Clock,
-  nameservices: readonly (readonly RpcCaller[])[],
-  request: RfsCheckWriterRequestProto,
+  nameservices: readonly (readonly WriterCheckBatcher[])[],
+  check: RfsWriterCheckProto,
 ): Promise<WriterStatus | undefined> {
   /** The namenodes of the nameservices that may have the block. */
   let candidates = nameservices.flatMap((peers) =>
-    peers.map((caller) => ({ caller, peers, isPending: false, hasFailed: false })),
+    peers.map((namenode) => ({ namenode, peers, isPending: false, hasFailed: false })),
   );
   type Candidate = (typeof candidates)[number];
   return new Promise((resolve) => {
@@ -37,10 +36,10 @@ export function requestWriterStatus(
     const ask = async (candidate: Candidate): Promise<void> => {
       if (candidate.isPending) return;
       candidate.isPending = true;
-      const response = await callAsync(candidate.caller, protocols.datanode, 'rfsCheckWriter', request);
+      const status = await candidate.namenode.request(check);
       candidate.isPending = false;
-      if (isFailure(response)) candidate.hasFailed = true;
-      else if (response.status !== WriterStatus.UNKNOWN_BLOCK) end(response.status);
+      if (status === WriterStatus.UNDECIDED) candidate.hasFailed = true;
+      else if (status !== WriterStatus.UNKNOWN_BLOCK) end(status);
       else candidates = candidates.filter(({ peers }) => peers !== candidate.peers);
       if (hedging.isStarted) askNext();
     };

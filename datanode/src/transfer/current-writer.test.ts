@@ -12,8 +12,7 @@ const BLOCK = { poolId: 'BP-1', blockId: 1, generationStamp: 1001, lengthBytes: 
 /** The outcome of a setup after 12 s, while the client still waits. */
 async function setUp(isWriterCheckFailing: boolean, isWriter: boolean | undefined): Promise<string> {
   const clock = new VirtualClock();
-  const responses = { isWriterCheckFailing, isWriter };
-  const service = { clock, main: { call: async (name: keyof typeof responses) => responses[name] } };
+  const service = { clock, isWriterCheckFailing: () => isWriterCheckFailing, main: { call: async () => isWriter } };
   const outcome = refuseIfCutOff(
     service as unknown as DataTransferDeps,
     { isLost: false } as DataConnection,

@@ -46,6 +46,5 @@ export async function refuseIfCutOff(
   block: Block,
   user: string,
 ): Promise<void> {
-  if (await service.main.call('isWriterCheckFailing'))
-    await requireCurrentWriter(service, client, block, user, CUT_OFF_MS);
+  if (service.isWriterCheckFailing()) await requireCurrentWriter(service, client, block, user, CUT_OFF_MS);
 }

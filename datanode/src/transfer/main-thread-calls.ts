@@ -91,8 +91,6 @@ export interface MainThreadPeerCalls {
   isPeer(host: string, port: number): Promise<boolean>;
   /** See `ClientWriterChecks.isWriter`. */
   isWriter(block: Block, user: string): Promise<boolean | undefined>;
-  /** See `ClientWriterChecks.isFailing`. */
-  isWriterCheckFailing(): boolean;
   /** Reports a damaged replica on another datanode. */
   reportRemoteBad(block: Block, holder: DatanodeInfoProto): void;
   /** Records how long another datanode took to receive a block. */

@@ -201,7 +201,7 @@ export class TransferTestDatanode {
       pool: () => node.pool,
       limits: new ConnectionLimits(settings, node.registry, counters),
       peers: node.peers,
-      writers: { isWriter: async () => true, isFailing: false, watch: () => undefined },
+      writers: { isWriter: async () => true, watch: () => undefined },
       isPeer: async (_host: string, port: number) => !node.foreignPorts.has(port),
       refused: (cause: string) => node.refusals.push(cause),
       slow: (transfer: SlowOperation) => node.slowTransfers.push(transfer),
@@ -224,6 +224,7 @@ export class TransferTestDatanode {
       disks: mainDisks.shared,
       keys: createTestAccessControl(security, clock, () => undefined).knownKeys,
       revocations: new Map(),
+      isWriterCheckFailing: false,
       pool: { poolId: TEST_BLOCK_POOL_ID, datanodeUuid: name, dataPort: node.port, versions: store.versions.cells },
     });
     node.service = node.worker.service!;

@@ -61,6 +61,8 @@ export interface DataTransferDeps {
   readonly internalBlocks: RemoteBlockReaders;
   /** True for the data port of a datanode of this cluster. No other address is connected to. */
   readonly isPeer: (host: string, port: number) => Promise<boolean>;
+  /** True if no namenode has responded to this datanode's latest check of a writer. */
+  readonly isWriterCheckFailing: () => boolean;
   /** The uuid by which other datanodes know this one. */
   readonly datanodeUuid: string;
   readonly dataPort: number;

@@ -95,6 +95,7 @@ export class DataWorker {
   /** Until when each address counts as that of a datanode, in monotonic ms. */
   private readonly peers = new LruCache<string, number>(MAX_KNOWN_PEERS);
   private revokedAtMs: StateForWorkers['revocations'] = new Map();
+  private isWriterCheckFailing = false;
   private fileCache: ReplicaFileCache | undefined;
 
   constructor(options: DataWorkerOptions) {
@@ -123,10 +124,11 @@ export class DataWorker {
   }
 
   readonly calls: MainToWorkerCalls = {
-    update: ({ disks, keys, revocations, pool }) => {
+    update: ({ disks, keys, revocations, isWriterCheckFailing, pool }) => {
       this.options.diskSet.follow(disks);
       for (const exported of keys) this.access.addKeys(exported);
       this.revokedAtMs = revocations;
+      this.isWriterCheckFailing = isWriterCheckFailing;
       if (pool !== null) this.service ??= this.openPool(pool);
     },
     stopWrite: (write) => this.writes.stop(write),
@@ -221,6 +223,7 @@ export class DataWorker {
         access.newEncryptionKey(poolId),
       ),
       isPeer: (host, port) => this.isPeer(host, port),
+      isWriterCheckFailing: () => this.isWriterCheckFailing,
     };
   }
 

@@ -10,7 +10,7 @@ export interface MainThreadHandlerDeps extends Pick<MainThreadPeerCalls, 'isPeer
   readonly pool: () => MainThreadServices;
   readonly limits: ConnectionLimits;
   readonly peers: PeerLatencies;
-  readonly writers: Pick<MainThreadPeerCalls, 'isWriter'> & { readonly isFailing: boolean } & ReplicaWriterWatcher;
+  readonly writers: Pick<MainThreadPeerCalls, 'isWriter'> & ReplicaWriterWatcher;
 }
 
 /**
@@ -26,7 +26,6 @@ export function createMainThreadHandlers(
     ...limits.callsOf(worker),
     isPeer,
     isWriter: (block, user) => writers.isWriter(block, user),
-    isWriterCheckFailing: () => writers.isFailing,
     refused,
     slow,
     reportRemoteBad: (block, holder) => pool().reportRemoteBad(block, holder),

@@ -30,6 +30,8 @@ export interface StateForWorkers {
   readonly keys: readonly ExportedBlockKeysProto[];
   /** When the tokens of a user were revoked, in ms since 1970. */
   readonly revocations: ReadonlyMap<string, number>;
+  /** See `ClientWriterChecks.isFailing`. */
+  readonly isWriterCheckFailing: boolean;
   /** Null until the handshake with a namenode has identified the block pool. */
   readonly pool: {
     readonly poolId: string;

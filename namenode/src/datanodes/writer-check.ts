@@ -1,12 +1,12 @@
-import { type Failure, isFailure } from '@rfs/base/failure';
-import { RowMiss } from '@rfs/base/store';
 import { owningBlockId } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import {
   type RfsCheckWriterRequestProto,
   type RfsCheckWriterResponseProto,
+  type RfsWriterCheckProto,
   RfsWriterStatusProto as WriterStatus,
 } from '@rfs/protocol/messages';
+import { MAX_WRITER_CHECKS } from '@rfs/protocol/rpc';
 import type { ReplySink } from '@rfs/protocol/service';
 import { type BlockManager, BlockState } from '../blocks/index.js';
 import { toBlockRef } from '../clients/index.js';
@@ -32,27 +32,40 @@ export class BlockWriterCheck {
     this.deps = deps;
   }
 
-  /** Serves rfsCheckWriter. After a failure, the datanode repeats the call. */
+  /** Serves rfsCheckWriter with one read index for all its checks. The datanode repeats failed and undecided checks. */
   serve(request: RfsCheckWriterRequestProto, sink: ReplySink<RfsCheckWriterResponseProto>): void {
-    const { group, machine } = this.deps;
-    group.readIndex({
+    const checks = [request, ...request.additionalChecks];
+    if (checks.length > MAX_WRITER_CHECKS) {
+      const message = `rfsCheckWriter has ${checks.length} checks, but at most ${MAX_WRITER_CHECKS} are allowed`;
+      sink.fail(failure('IOException', message));
+      return;
+    }
+    this.deps.group.readIndex({
       refused: (refusal) => sink.fail(refusal),
       readable: () => {
-        const status = machine.misses.orMiss(() => this.statusOf(request));
-        if (status instanceof RowMiss) sink.fail(NOT_KNOWN_YET);
-        else if (isFailure(status)) sink.fail(status);
-        else sink.reply({ status });
+        const [status, ...additionalStatuses] = this.statusesOf(checks);
+        if (checks.length === 1 && status === WriterStatus.UNDECIDED) sink.fail(NOT_KNOWN_YET);
+        else sink.reply({ status: status!, additionalStatuses });
       },
     });
   }
 
-  private statusOf({ block, user }: RfsCheckWriterRequestProto): WriterStatus | Failure {
+  /** The checks share one allowance of waits for a remote store. Those from the first missing row on stay undecided. */
+  private statusesOf(checks: readonly RfsWriterCheckProto[]): WriterStatus[] {
+    const statuses = checks.map((): WriterStatus => WriterStatus.UNDECIDED);
+    this.deps.machine.misses.orMiss(() => {
+      for (const [at, check] of checks.entries()) statuses[at] = this.statusOf(check);
+    });
+    return statuses;
+  }
+
+  private statusOf({ block, user }: RfsWriterCheckProto): WriterStatus {
     const { blocks, machine } = this.deps;
     const { id, stamp } = toBlockRef(block);
     const blockId = owningBlockId(id);
     const found = blocks.summaryOf(blockId);
     if (found === 'ABSENT') return WriterStatus.UNKNOWN_BLOCK;
-    if (found === 'UNDECIDED') return NOT_KNOWN_YET;
+    if (found === 'UNDECIDED') return WriterStatus.UNDECIDED;
     if (found.state === BlockState.COMPLETE && stamp === found.stamp) return WriterStatus.COMPLETED;
     const isWriting = stamp >= found.stamp && isWritingBlock(machine.tree, user, found.owner, blockId);
     return isWriting ? WriterStatus.WRITING : WriterStatus.NOT_WRITING;

@@ -14,6 +14,7 @@ export { RpcClientIdentity } from './identity.js';
 export {
   ANY_REQUEST_BYTES,
   DEFAULT_REQUEST_BYTES,
+  MAX_WRITER_CHECKS,
   type MessageOf,
   type Protocol,
   protocols,

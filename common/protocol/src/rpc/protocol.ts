@@ -46,6 +46,8 @@ export interface Protocol<Methods extends RpcMethodSet> {
 export const DEFAULT_REQUEST_BYTES = 256 << 10;
 /** For a request that only ipc.maximum.data.length limits. Ordinary users must not be able to use its method. */
 export const ANY_REQUEST_BYTES = Number.POSITIVE_INFINITY;
+/** The most checks in one call of rfsCheckWriter. */
+export const MAX_WRITER_CHECKS = 256;
 /** For a request with a list of paths, datanodes or blocks, or with extended attributes. */
 const LIST_REQUEST_BYTES = 4 << 20;
 

@@ -194,7 +194,7 @@ const datanode: Rights<typeof protocols.datanode.methods> = {
     newTargetStorages: [],
   },
   rfsListDatanodes: {},
-  rfsCheckWriter: { block, user: '' },
+  rfsCheckWriter: { block, user: '', additionalChecks: [] },
   rfsCheckReplicaLength: { block, datanodeUuid: '' },
 };
 
