@@ -3,7 +3,8 @@ import type { Clock } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { type Logger, silentLogger } from '@rfs/base/log';
 import { systemClock, systemRandom } from '@rfs/base/system';
-import { BlockPoolService, NamenodeActor, RepairQueue, type RepairQueueOptions } from '@rfs/datanode/reports';
+import { RepairQueue, type RepairQueueOptions } from '@rfs/datanode/commands';
+import { BlockPoolService, NamenodeActor } from '@rfs/datanode/namenodes';
 import type { ReplicaStore } from '@rfs/datanode/store';
 import {
   BlockCommandProto_Action as Action,

@@ -1,4 +1,4 @@
-import type { RepairTask } from '@rfs/datanode/reports';
+import type { RepairTask } from '@rfs/datanode/commands';
 import { sleep } from '../peers/index.js';
 import { FakeDatanode, type FakeDatanodeOptions } from './fake-datanode.js';
 import { NetworkModel } from './network.js';

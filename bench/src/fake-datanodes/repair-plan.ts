@@ -1,5 +1,5 @@
 import type { BlockId } from '@rfs/base/ids';
-import type { RepairTask } from '@rfs/datanode/reports';
+import type { RepairTask } from '@rfs/datanode/commands';
 import {
   ecPolicyFromProto,
   internalBlockBytes,

@@ -1,7 +1,7 @@
 import { javaDouble } from '@rfs/base/java-text';
 import type { JmxObject } from '@rfs/base/jmx';
 import { type HistogramSeries, RecentAverage } from '@rfs/base/metrics';
-import type { ReportLatencies } from '../reports/index.js';
+import type { ReportLatencies } from '../namenodes/index.js';
 import type { ScanCounters } from '../scanner/index.js';
 import type { TransferCounters, TransferLatencies } from '../transfer/index.js';
 import type { ReconstructionDispatcher } from '../workers/index.js';

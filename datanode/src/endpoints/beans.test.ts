@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { serveJmx } from '@rfs/base/jmx';
 import { Metrics, ProcessMonitor } from '@rfs/base/metrics';
 import { VirtualClock } from '@rfs/base/system';
+import type { BlockPoolService, NamenodeActor } from '../namenodes/index.js';
 import { declareLatencyHistograms } from '../node/metrics/latencies.js';
-import type { BlockPoolService, NamenodeActor } from '../reports/index.js';
 import { datanodeBeans, type JmxBeanSource } from './beans.js';
 
 const VOLUME = {

@@ -2,7 +2,7 @@ import { requireAddress } from '@rfs/base/address';
 import { type Bean, compactJson, createProcessJmxBeans, type JmxObject, makeBean } from '@rfs/base/jmx';
 import type { ProcessMonitor } from '@rfs/base/metrics';
 import type { ReplicaCache } from '../cache/index.js';
-import { type BlockPoolService, summarizeVolumeFailures, type UnopenedDirectoryFailure } from '../reports/index.js';
+import { type BlockPoolService, summarizeVolumeFailures, type UnopenedDirectoryFailure } from '../namenodes/index.js';
 import type { Volume } from '../store/index.js';
 import { type ActivityBeanSource, createActivityBeanReader } from './activity-bean.js';
 

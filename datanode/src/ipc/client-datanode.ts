@@ -5,7 +5,7 @@ import type { DatanodeVolumeInfoProto, ExtendedBlockProto, RfsReplicaTrashRespon
 import { reconfigurationCalls } from '@rfs/protocol/reconfiguration';
 import { type ProtocolTable, protocols, type RpcCall } from '@rfs/protocol/rpc';
 import { describeReplicaStorage } from '../compress-dedup/index.js';
-import { REPORTED_HADOOP_VERSION } from '../reports/index.js';
+import { REPORTED_HADOOP_VERSION } from '../namenodes/index.js';
 import {
   type Block,
   type FoundReplica,

@@ -6,12 +6,7 @@ import { type SlowOperation, SlowOperationLog } from '@rfs/base/slow-operations'
 import type { RfsSilentDatanodeProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../cache/index.js';
 import { diskBalancerSettings } from '../disk-balancer/index.js';
-import {
-  BlockPoolService,
-  ClientWriterChecks,
-  type DatanodeIdentity,
-  KnownDatanodeAddresses,
-} from '../reports/index.js';
+import { BlockPoolService, type DatanodeIdentity, KnownDatanodeAddresses } from '../namenodes/index.js';
 import { scanSettings } from '../scanner/index.js';
 import { type NamespaceIdentity, type ReplicaStore, type SlowDisk, saveReplicaMaps } from '../store/index.js';
 import {
@@ -33,6 +28,7 @@ import {
   type StateForWorkers,
   WorkerTaskDispatcher,
 } from '../workers/index.js';
+import { ClientWriterChecks } from '../writer-checks/index.js';
 import type { DatanodeBaseServices } from './base-services.js';
 import { newWorkerHistogramMemory } from './metrics/latencies.js';
 import {

@@ -1,7 +1,7 @@
 import { type Address, type Config, datanodeOptions as options } from '@rfs/base/config';
 import { Lifecycle } from '@rfs/base/lifecycle';
 import { logInDaemon } from '@rfs/protocol/rpc';
-import type { DatanodeIdentity } from '../reports/index.js';
+import type { DatanodeIdentity } from '../namenodes/index.js';
 import { type DatanodeBaseServices, hostNameOf, openBaseServices } from './base-services.js';
 import { DataLayer } from './data-layer.js';
 import type { DatanodeEnv } from './env.js';

@@ -4,7 +4,7 @@ import { maxWorkersForMemory, usableCores } from '@rfs/base/system';
 import { type ClientSettings, clientSettings } from '@rfs/client/settings';
 import { QOP_OF_PROTECTION } from '@rfs/protocol/sasl';
 import { blockTokenFormatOf } from '@rfs/protocol/tokens';
-import type { RepairLimits } from '../reports/index.js';
+import type { RepairLimits } from '../commands/index.js';
 import {
   AvailableSpacePolicy,
   type DiskTimeouts,

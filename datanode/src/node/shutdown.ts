@@ -1,5 +1,5 @@
 import { type Clock, pause } from '@rfs/base/env';
-import type { BlockPoolService } from '../reports/index.js';
+import type { BlockPoolService } from '../namenodes/index.js';
 import type { TransferCounters } from '../transfer/index.js';
 
 /** The grace period for clients whose pipelines were allocated before the namenodes learned of the shutdown. */

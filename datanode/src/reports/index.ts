@@ -1,18 +1,15 @@
-export { ActiveNamenodeTracker } from './active-namenode.js';
-export { namenodeActorIntervals, type ReportLatencies } from './actor-options.js';
-export { AsyncDeleter } from './async-deleter.js';
-export type { IssuingNamenodeLookup, NamenodeConnectionStatus } from './block-pool-service.js';
-export { BlockPoolService } from './block-pool-service.js';
-export { ClientWriterChecks } from './client-writers.js';
-export { KnownDatanodeAddresses } from './cluster-datanodes.js';
-export { CommandProcessor } from './command-processor.js';
-export { type FullReportStepOptions, replicaStateToProto, VolumeBlockReport } from './full-report.js';
-export { type DatanodeLoad, summarizeVolumeFailures, type UnopenedDirectoryFailure } from './heartbeat.js';
-export { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from './identity.js';
+export { type BadBlock, BadBlockQueue } from './bad-block-queue.js';
+export { DamagedReplicas } from './damaged-replicas.js';
+export { DigestReporter } from './digest-reporter.js';
+export {
+  buildFullReportStep,
+  type FullReportStepOptions,
+  type ReplicaPredicate,
+  replicaStateToProto,
+  reportUnownedReplicas,
+  VolumeBlockReport,
+} from './full-report.js';
+export { sendFullReport } from './full-report-calls.js';
 export { IncrementalReports, incrementalReportToProto, type ReportedVolume } from './incremental.js';
-export { NamenodeActor } from './namenode-actor.js';
-export { type RepairLimits, RepairQueue, type RepairQueueOptions, type RepairTask } from './repair-queue.js';
-export { isLongestReplica } from './replica-length-check.js';
 export { ReplicaNameserviceTracker } from './replica-owners.js';
-export { NamenodeReportScope, type ReplicaRecheckBatch } from './report-scope.js';
-export { SchedulingDelayMonitor } from './scheduling-delay.js';
+export { NamenodeReportScope, type ReplicaFinder, type ReplicaRecheckBatch } from './report-scope.js';

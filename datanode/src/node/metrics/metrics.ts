@@ -1,7 +1,8 @@
 import type { Metrics } from '@rfs/base/metrics';
 import type { FailedLoginRecorder } from '@rfs/protocol/users';
+import type { AsyncDeleter } from '../../commands/index.js';
 import type { DiskBalancer } from '../../disk-balancer/index.js';
-import type { AsyncDeleter, ReplicaNameserviceTracker } from '../../reports/index.js';
+import type { ReplicaNameserviceTracker } from '../../reports/index.js';
 import type { ReplicaStore } from '../../store/index.js';
 import type { AccessRefusalListener, TransferCounters } from '../../transfer/index.js';
 import type { ReconstructionDispatcher, ReplicaPullDispatcher } from '../../workers/index.js';

@@ -8,7 +8,7 @@ import {
   namenodeActorIntervals,
   SchedulingDelayMonitor,
   type UnopenedDirectoryFailure,
-} from '../../reports/index.js';
+} from '../../namenodes/index.js';
 import type { DatanodeBaseServices } from '../base-services.js';
 import type { DataLayer } from '../data-layer.js';
 import { namenodeAddresses, outboundSourceAddress } from './addresses.js';

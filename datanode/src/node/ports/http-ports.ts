@@ -12,7 +12,7 @@ import {
 import { serveJmx } from '@rfs/base/jmx';
 import { createSpnegoVerifier } from '@rfs/protocol/http';
 import { datanodeBeans } from '../../endpoints/index.js';
-import { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from '../../reports/index.js';
+import { type DatanodeIdentity, REPORTED_HADOOP_VERSION } from '../../namenodes/index.js';
 import { type DatanodeBaseServices, hostNameOf } from '../base-services.js';
 import type { DataLayer } from '../data-layer.js';
 import { reportNativeAddonStatus } from '../metrics/addon-status.js';

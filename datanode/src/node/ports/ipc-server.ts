@@ -23,7 +23,7 @@ import {
   blockTokenAuthenticator,
   type IpcDeps,
 } from '../../ipc/index.js';
-import { type BlockPoolService, isLongestReplica } from '../../reports/index.js';
+import { type BlockPoolService, isLongestReplica } from '../../namenodes/index.js';
 import { blockToProto } from '../../transfer/index.js';
 import { type DatanodeBaseServices, hostNameOf } from '../base-services.js';
 import type { DataLayer } from '../data-layer.js';

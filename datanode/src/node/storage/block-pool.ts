@@ -3,15 +3,10 @@ import { idToText } from '@rfs/base/ids';
 import type { Logger } from '@rfs/base/log';
 import type { RecoveringBlockProto } from '@rfs/protocol/messages';
 import type { ReplicaCache } from '../../cache/index.js';
+import { AsyncDeleter, CommandProcessor, type IssuingNamenodeLookup, type RepairLimits } from '../../commands/index.js';
 import { CompressDedupRewriter } from '../../compress-dedup/index.js';
 import { DiskBalancer, type DiskBalancerSettings } from '../../disk-balancer/index.js';
-import {
-  AsyncDeleter,
-  type BlockPoolService,
-  CommandProcessor,
-  type IssuingNamenodeLookup,
-  type RepairLimits,
-} from '../../reports/index.js';
+import type { BlockPoolService } from '../../namenodes/index.js';
 import { Scanners, type ScanSettings } from '../../scanner/index.js';
 import {
   DigestQueue,

@@ -1,6 +1,6 @@
 import { checkNoNewTemporaryDirectory, datanodeOptions as options } from '@rfs/base/config';
 import type { Logger } from '@rfs/base/log';
-import type { UnopenedDirectoryFailure } from '../../reports/index.js';
+import type { UnopenedDirectoryFailure } from '../../namenodes/index.js';
 import { DiskSet, SlowDiskDetector, StorageDirectories, slowDiskSettings } from '../../store/index.js';
 import type { DatanodeBaseServices } from '../base-services.js';
 import { diskLatencyObserver } from '../metrics/latencies.js';

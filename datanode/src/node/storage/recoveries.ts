@@ -2,8 +2,8 @@ import { Failure, FailureError } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import type { CommitBlockSynchronizationRequestProto, RecoveringBlockProto } from '@rfs/protocol/messages';
 import { callAsync, protocols } from '@rfs/protocol/rpc';
+import type { IssuingNamenodeLookup } from '../../commands/index.js';
 import { LocalRecoveryPeer, RemoteRecoveryPeer, recoverBlock } from '../../recovery/index.js';
-import type { IssuingNamenodeLookup } from '../../reports/index.js';
 import type { ReplicaStore } from '../../store/index.js';
 
 export interface RecoverySettings {

@@ -1,5 +1,5 @@
 import type { Random } from '@rfs/base/env';
-import { RepairQueue, type RepairTask } from '@rfs/datanode/reports';
+import { RepairQueue, type RepairTask } from '@rfs/datanode/commands';
 import { countNonEmptyDataBlocks } from '@rfs/protocol/erasure-coding';
 import type {
   BlockECReconstructionInfoProto,

@@ -1,7 +1,7 @@
 import type { Random } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
+import { ActiveNamenodeTracker } from '@rfs/datanode/namenodes';
 import {
-  ActiveNamenodeTracker,
   type FullReportStepOptions,
   type NamenodeReportScope,
   ReplicaNameserviceTracker,

@@ -4,8 +4,8 @@ import type { Logger } from '@rfs/base/log';
 import type { HistogramSeries } from '@rfs/base/metrics';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { ReplicaCache } from '../cache/index.js';
+import type { RepairQueue } from '../commands/index.js';
 import type { DatanodeLoad, UnopenedDirectoryFailure } from './heartbeat.js';
-import type { RepairQueue } from './repair-queue.js';
 
 export type NamenodeActorIntervals = Readonly<ReturnType<typeof namenodeActorIntervals>>;
 

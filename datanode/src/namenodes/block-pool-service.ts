@@ -18,6 +18,14 @@ import {
 } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
 import { EMPTY_TOKEN } from '@rfs/protocol/tokens';
+import type { IssuingNamenodeLookup } from '../commands/index.js';
+import {
+  type BadBlock,
+  DamagedReplicas,
+  type ReplicaFinder,
+  ReplicaNameserviceTracker,
+  type ReplicaPredicate,
+} from '../reports/index.js';
 import {
   type Block,
   type NamespaceIdentity,
@@ -29,18 +37,10 @@ import {
 } from '../store/index.js';
 import { blockFromProto, blockToProto } from '../transfer/index.js';
 import { ActiveNamenodeTracker } from './active-namenode.js';
-import type { BadBlock } from './bad-block-queue.js';
-import { DamagedReplicas } from './damaged-replicas.js';
-import type { ReplicaPredicate } from './full-report.js';
 import { type DatanodeIdentity, registrationOf } from './identity.js';
-import { ReplicaNameserviceTracker } from './replica-owners.js';
-import type { ReplicaFinder } from './report-scope.js';
 
 /** How long the free space of the volumes is cached. */
 const SPACE_FRESH_MS = 1000;
-
-/** Finds the active namenode of the nameservice that issued a command; undefined while it has none. */
-export type IssuingNamenodeLookup = () => RpcCaller | undefined;
 
 /** The state kept per nameservice. Transaction ids and member numbers are not comparable across nameservices. */
 interface Nameservice {

@@ -7,8 +7,8 @@ import {
   DatanodeCommandProto_Type as CommandType,
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
+import { AsyncDeleter } from '../commands/index.js';
 import { subdirOf } from '../store/index.js';
-import { AsyncDeleter } from './async-deleter.js';
 import { type FakeNamenode, invalidateCommand } from './fake-namenode.fixture.js';
 import { createReportedBlock, ReportingFixture, TEST_ACTOR_INTERVALS } from './reports.fixture.js';
 

@@ -13,17 +13,23 @@ import {
   NNHAStatusHeartbeatProto_State as HaState,
 } from '@rfs/protocol/messages';
 import type { RpcCaller } from '@rfs/protocol/rpc';
+import {
+  type BadBlock,
+  BadBlockQueue,
+  buildFullReportStep,
+  DigestReporter,
+  IncrementalReports,
+  incrementalReportToProto,
+  NamenodeReportScope,
+  type ReplicaRecheckBatch,
+  reportUnownedReplicas,
+  sendFullReport,
+} from '../reports/index.js';
 import type { Volume } from '../store/index.js';
 import type { NamenodeActorOptions, ReportLatencies } from './actor-options.js';
-import { type BadBlock, BadBlockQueue } from './bad-block-queue.js';
 import type { BlockPoolActor, BlockPoolService, NamenodeConnectionStatus } from './block-pool-service.js';
-import { DigestReporter } from './digest-reporter.js';
-import { buildFullReportStep, reportUnownedReplicas } from './full-report.js';
-import { sendFullReport } from './full-report-calls.js';
 import { heartbeatRequest } from './heartbeat.js';
-import { IncrementalReports, incrementalReportToProto } from './incremental.js';
 import { callNamenode, NamenodeUnreachable } from './namenode-call.js';
-import { NamenodeReportScope, type ReplicaRecheckBatch } from './report-scope.js';
 import { WakeableSleep } from './wakeable-sleep.js';
 
 /** The retry delay for an unresponsive namenode. It is short, because the namenode may be starting. */

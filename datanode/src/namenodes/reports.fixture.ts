@@ -6,6 +6,7 @@ import { silentLogger } from '@rfs/base/log';
 import { Metrics } from '@rfs/base/metrics';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import type { DatanodeCommandProto } from '@rfs/protocol/messages';
+import type { IssuingNamenodeLookup } from '../commands/index.js';
 import { declareLatencyHistograms } from '../node/metrics/latencies.js';
 import { realFileSystem } from '../store/disk/node-files.fixture.js';
 import {
@@ -15,7 +16,7 @@ import {
   StorageDirectories,
   type Volume,
 } from '../store/index.js';
-import { BlockPoolService, type IssuingNamenodeLookup } from './block-pool-service.js';
+import { BlockPoolService } from './block-pool-service.js';
 import { FakeNamenode } from './fake-namenode.fixture.js';
 import { NamenodeActor } from './namenode-actor.js';
 

@@ -9,6 +9,7 @@ import {
   type DatanodeCommandProto,
   type RecoveringBlockProto,
 } from '@rfs/protocol/messages';
+import type { RpcCaller } from '@rfs/protocol/rpc';
 import type { ReplicaCache } from '../cache/index.js';
 import {
   type MainThreadServices,
@@ -17,8 +18,10 @@ import {
   runTransfer,
 } from '../workers/index.js';
 import type { AsyncDeleter } from './async-deleter.js';
-import type { IssuingNamenodeLookup } from './block-pool-service.js';
 import { type RepairLimits, RepairQueue, type RepairTask } from './repair-queue.js';
+
+/** Finds the active namenode of the nameservice that issued a command; undefined while it has none. */
+export type IssuingNamenodeLookup = () => RpcCaller | undefined;
 
 export interface CommandProcessorOptions {
   readonly service: MainThreadServices;

@@ -1,0 +1,1 @@
+export { ClientWriterChecks } from './client-writers.js';
