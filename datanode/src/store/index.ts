@@ -69,8 +69,8 @@ export type { ReplicaView } from './replica-view.js';
 export { saveReplicaMaps } from './saved-replica-map.js';
 export { errorMayHideIntactReplica, replicasFromFileNames } from './startup-scan.js';
 export {
-  type ActiveReplicaWriter,
   halfMovedReplicaPaths,
+  type ReplicaOwner,
   type ReplicaState,
   stateBeforeRecovery,
   UnfinalizedReplica,

@@ -29,8 +29,8 @@ const TRANSITIONS: Readonly<Record<ReplicaState, readonly ReplicaState[]>> = {
   FINALIZED: ['RBW', 'RUR'],
 };
 
-/** The writer of a replica. */
-export interface ActiveReplicaWriter {
+/** The writer of a replica, as the store knows it. No other operation changes a replica before its owner has stopped. */
+export interface ReplicaOwner {
   /** The user on whose behalf the replica is written; undefined for a daemon, or without block tokens. */
   readonly user?: string | undefined;
   /** Stops the writing. Resolves when no write is running and the replica has no owner. */
@@ -52,7 +52,7 @@ export class UnfinalizedReplica {
   recoveryId = 0;
   /** The space reserved on the volume for data not yet written. */
   claimedBytes = 0;
-  owner: ActiveReplicaWriter | null = null;
+  owner: ReplicaOwner | null = null;
 
   /** False after a power loss: the end of the acknowledged data may be missing. */
   hasAllAcked = true;
@@ -172,7 +172,7 @@ export class UnfinalizedReplica {
    * Makes `owner` the writer, for up to about `expectedBytes` in total. Reserves space for the missing bytes.
    * @param openFiles belong to the replica from now on. The writer only borrows them
    */
-  take(owner: ActiveReplicaWriter, openFiles: readonly BlockFile[], expectedBytes: number): void {
+  take(owner: ReplicaOwner, openFiles: readonly BlockFile[], expectedBytes: number): void {
     assert(this.owner === null, 'a replica gets a second writer');
     assert(this.state === 'RBW' || this.state === 'TEMPORARY', `a replica that is ${this.state} gets a writer`);
     this.leave();

@@ -1,16 +1,17 @@
 import type { MainThreadCalls, MainThreadPeerCalls, PeerLatencies } from '../transfer/index.js';
+import type { ClientWriterChecks } from '../writer-checks/index.js';
 import type { ConnectionLimits } from './connection-limits.js';
 import type { MainThreadServices } from './main-thread-services.js';
 import { createReplicaCallHandlers } from './replica-calls.js';
 import type { WorkerHandle } from './task-dispatcher.js';
-import { createWriteCallHandlers, type ReplicaWriterWatcher } from './write-calls.js';
+import { createWriteCallHandlers } from './write-calls.js';
 
 export interface MainThreadHandlerDeps extends Pick<MainThreadPeerCalls, 'isPeer' | 'refused' | 'slow'> {
   /** Workers make calls about replicas only after the block pool is known. */
   readonly pool: () => MainThreadServices;
   readonly limits: ConnectionLimits;
   readonly peers: PeerLatencies;
-  readonly writers: Pick<MainThreadPeerCalls, 'isWriter'> & ReplicaWriterWatcher;
+  readonly writers: Pick<ClientWriterChecks, 'isWriter' | 'watch'>;
 }
 
 /**

@@ -10,18 +10,13 @@ import {
   type ReplicaWriteClient,
   recoverAppend,
   recoverRbw,
-  type UnfinalizedReplica,
   type WritableReplica,
   type WriteOutcome,
 } from '../store/index.js';
 import type { MainThreadWriteCalls, OpenForWriteRequest } from '../transfer/index.js';
+import type { ClientWriterChecks } from '../writer-checks/index.js';
 import type { MainThreadServices } from './main-thread-services.js';
 import type { WorkerHandle } from './task-dispatcher.js';
-
-/** See `ClientWriterChecks.watch`. */
-export interface ReplicaWriterWatcher {
-  watch(replica: UnfinalizedReplica, user: string): void;
-}
 
 /**
  * Opens and ends the writes of one worker. A replica keeps its owner until that worker has returned it,
@@ -30,7 +25,7 @@ export interface ReplicaWriterWatcher {
 export function createWriteCallHandlers(
   pool: () => MainThreadServices,
   worker: WorkerHandle,
-  writers: ReplicaWriterWatcher,
+  writers: Pick<ClientWriterChecks, 'watch'>,
 ): MainThreadWriteCalls {
   const writes = new Map<number, RemoteWrite>();
   let hasExited = false;

@@ -34,7 +34,7 @@ export function openReplicaForAppend(
   block: Block,
   newStamp: GenerationStamp,
   expectedBytes: number,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   return store.serialized(block.blockId, async (locked) => {
     if (newStamp < block.generationStamp) {
@@ -48,7 +48,7 @@ export function openReplicaForAppend(
       throw refusalError('ReplicaNotFoundException', `Cannot append to an unfinalized replica ${formatBlock(block)}`);
     }
     checkLength(view, expectedBytes);
-    return reopen(locked, view, newStamp, block.lengthBytes, user);
+    return reopen(locked, view, newStamp, block.lengthBytes, owner);
   });
 }
 
@@ -58,13 +58,13 @@ export function recoverAppend(
   block: Block,
   newStamp: GenerationStamp,
   expectedBytes: number,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   return takeOver(store, block, newStamp, async (locked) => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
-    if (open === undefined) return reopen(locked, view, newStamp, block.lengthBytes, user);
-    const opened = await resume(locked, open, newStamp, open.onDiskBytes, block.lengthBytes, user);
+    if (open === undefined) return reopen(locked, view, newStamp, block.lengthBytes, owner);
+    const opened = await resume(locked, open, newStamp, open.onDiskBytes, block.lengthBytes, owner);
     store.events.receiving(open);
     return opened;
   });
@@ -80,7 +80,7 @@ export function recoverRbw(
   newStamp: GenerationStamp,
   minBytes: number,
   maxBytes: number,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   return takeOver(store, block, newStamp, async (locked) => {
     const view = requireReplica(store, block);
@@ -99,7 +99,7 @@ export function recoverRbw(
     if (replica.onDiskBytes < replica.ackedBytes) {
       throw refusalError('ReplicaNotFoundException', `Found fewer bytesOnDisk than bytesAcked for replica ${replica}`);
     }
-    const opened = await resume(locked, replica, newStamp, replica.ackedBytes, block.lengthBytes, user);
+    const opened = await resume(locked, replica, newStamp, replica.ackedBytes, block.lengthBytes, owner);
     // A delayed report with the old stamp may arrive after the pipeline's update, and mark the replica as outdated.
     store.events.receiving(replica);
     return opened;
@@ -207,7 +207,7 @@ async function reopen(
   view: ReplicaView,
   newStamp: GenerationStamp,
   estimatedBytes: number,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   const { store } = locked;
   const { files } = store;
@@ -228,7 +228,7 @@ async function reopen(
     throw error;
   }
   store.events.receiving(replica);
-  return assignReplicaWriter(locked, replica, writable, user, estimatedBytes);
+  return assignReplicaWriter(locked, replica, writable, owner, estimatedBytes);
 }
 
 /**
@@ -258,7 +258,7 @@ async function resume(
   newStamp: GenerationStamp,
   lengthBytes: number,
   estimatedBytes: number,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   const { store } = locked;
   const tail = await truncateForPipeline(locked, replica, lengthBytes);
@@ -270,7 +270,7 @@ async function resume(
     await closeReplicaFiles(writable);
     throw error;
   }
-  return assignReplicaWriter(locked, replica, writable, user, estimatedBytes);
+  return assignReplicaWriter(locked, replica, writable, owner, estimatedBytes);
 }
 
 /** The checks of FsDatasetImpl.recoverCheck. */

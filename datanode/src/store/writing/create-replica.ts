@@ -33,7 +33,7 @@ export function createRbw(
   block: Block,
   newStamp: GenerationStamp,
   target: NewReplicaOptions,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   const create = async (locked: LockedBlock) => {
     const existing = store.view(block.blockId);
@@ -47,7 +47,7 @@ export function createRbw(
       await locked.discard(open);
     }
     const stamped = newStamp === 0 ? block : { ...block, generationStamp: newStamp };
-    const opened = await createReplicaWithFiles(locked, stamped, 'RBW', target, user);
+    const opened = await createReplicaWithFiles(locked, stamped, 'RBW', target, owner);
     store.events.receiving(opened.replica);
     return opened;
   };
@@ -63,7 +63,7 @@ export function createTemporary(
   store: ReplicaStore,
   block: Block,
   target: NewReplicaOptions,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   checkReplaceable(store, block);
   return store.withoutWriter(
@@ -72,7 +72,7 @@ export function createTemporary(
       checkReplaceable(store, block);
       const earlier = store.copyOf(block.blockId);
       if (earlier !== undefined) await locked.discard(earlier);
-      return createReplicaWithFiles(locked, block, 'TEMPORARY', target, user);
+      return createReplicaWithFiles(locked, block, 'TEMPORARY', target, owner);
     },
     true,
   );
@@ -84,7 +84,7 @@ export async function createReplicaWithFiles(
   block: Block,
   state: 'RBW' | 'TEMPORARY',
   target: NewReplicaOptions,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   const { store } = locked;
   const volume = store.chooseVolume(target.storageType, target.storageId, block.lengthBytes);
@@ -94,7 +94,7 @@ export async function createReplicaWithFiles(
       format: target.format,
       crc: 0,
     });
-    return assignReplicaWriter(locked, replica, files, user, block.lengthBytes);
+    return assignReplicaWriter(locked, replica, files, owner, block.lengthBytes);
   } catch (error) {
     store.diskError(replica.volume, error as Error);
     await locked.discard(replica);

@@ -6,10 +6,10 @@ import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import type { ReplicaPaths } from '../disk/layout.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
-import { type ActiveReplicaWriter, UnfinalizedReplica } from '../unfinalized-replica.js';
+import { type ReplicaOwner, UnfinalizedReplica } from '../unfinalized-replica.js';
 
-/** The future writer of a replica. It is stopped when another operation needs the replica. */
-export interface ReplicaWriteClient extends ActiveReplicaWriter {
+/** A caller that opens a replica for writing, and so becomes its owner. */
+export interface ReplicaWriteClient extends ReplicaOwner {
   /** Lends the replica and its open files to the writer, which may be stopped from now on, and must call `endWrite`. */
   opened(opened: WritableReplica): void;
 }
@@ -51,12 +51,12 @@ export function assignReplicaWriter(
   { store }: LockedBlock,
   replica: UnfinalizedReplica,
   files: WritableReplicaFiles,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
   expectedBytes: number,
 ): WritableReplica {
   const opened = { store, replica, files };
-  replica.take(user, [files.data, files.meta], expectedBytes);
-  user.opened(opened);
+  replica.take(owner, [files.data, files.meta], expectedBytes);
+  owner.opened(opened);
   return opened;
 }
 

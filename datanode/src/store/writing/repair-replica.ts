@@ -18,12 +18,12 @@ export function createRepairReplica(
   store: ReplicaStore,
   block: Block,
   format: ChecksumFormat,
-  user: ReplicaWriteClient,
+  owner: ReplicaWriteClient,
 ): Promise<WritableReplica> {
   return store.serialized(block.blockId, async (locked) => {
     const { storageType, storageId } = damagedReplica(store, block).volume;
     if (store.copyOf(block.blockId) !== undefined) throw replicaAlreadyExistsError(block, 'TEMPORARY');
-    return createReplicaWithFiles(locked, block, 'TEMPORARY', { storageType, storageId, format }, user);
+    return createReplicaWithFiles(locked, block, 'TEMPORARY', { storageType, storageId, format }, owner);
   });
 }
 

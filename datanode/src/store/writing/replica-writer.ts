@@ -43,10 +43,10 @@ export interface ReplicaWriteTarget extends WritableReplicaFiles {
 export class ReplicaWriter {
   readonly format: ChecksumFormat;
   readonly progress: SharedReplicaLengths;
+  readonly data: BlockFile;
+  readonly meta: BlockFile;
   private readonly files: FileSystem;
   private readonly directory: string;
-  private readonly data: BlockFile;
-  private readonly meta: BlockFile;
   private readonly listener: ReplicaWriteListener;
   /** Null when this writer has not written the replica from its first byte. */
   private readonly hasher: Blake3 | null;

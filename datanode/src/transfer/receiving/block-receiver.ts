@@ -166,7 +166,7 @@ export class BlockReceiver
     });
   }
 
-  /** ActiveReplicaWriter: another operation needs the replica. */
+  /** ReplicaOwner: another operation needs the replica. */
   async stop(): Promise<void> {
     this.fail(new Error('the replica was taken over'));
     await this.closing;

@@ -4,10 +4,9 @@ import type { ThreadChannel } from '@rfs/base/threads';
 import { isStripedId } from '@rfs/protocol/erasure-coding';
 import {
   ABANDONED,
-  type ActiveReplicaWriter,
-  type BlockFile,
   type CompletedWrite,
   type DiskSet,
+  type ReplicaOwner,
   type ReplicaWriteListener,
   ReplicaWriter,
   SharedReplicaLengths,
@@ -17,7 +16,7 @@ import type { MainThreadWriteCalls, OpenForWriteRequest } from '../main-thread-c
 import type { TransferTimer } from '../transfer-timer.js';
 
 /** The writer of a replica on a worker. It must call `endWrite` on the replica that it gets, also when it is stopped. */
-export interface PipelineReplicaWriter extends ActiveReplicaWriter, ReplicaWriteListener {
+export interface PipelineReplicaWriter extends ReplicaOwner, ReplicaWriteListener {
   /** Gets the times for opening and closing the replica. */
   readonly timer?: TransferTimer | undefined;
   /** Called with the opened replica. `stop` may be called earlier. */
@@ -65,19 +64,8 @@ export class ActiveReplicaWrites {
       meta: diskSet.borrow(grant.directory, grant.meta),
       progress: new SharedReplicaLengths(grant.progress),
     };
-    const replica = new ReplicaInPipeline(new ReplicaWriter(diskSet.files, target, client), target, {
-      async endWrite(outcome) {
-        timer?.enter(Step.mainThread);
-        let storeMs: number | undefined;
-        try {
-          storeMs = await main.call('endWrite', write, outcome);
-        } finally {
-          countStoreTime(timer, storeMs);
-          clients.delete(write);
-        }
-      },
-      failed: (error) => main.notify('writeFailed', write, error),
-    });
+    const writer = new ReplicaWriter(diskSet.files, target, client);
+    const replica = new ReplicaInPipeline(writer, { main, write, timer, onEnded: () => clients.delete(write) });
     client.opened(replica);
     return replica;
   }
@@ -106,29 +94,24 @@ function countStoreTime(timer: TransferTimer | undefined, storeMs = Number.POSIT
 /** How a write is completed. The writer supplies the rest of {@link CompletedWrite}. */
 export type WritePlan = Omit<CompletedWrite, 'digest' | 'isSynced'>;
 
-/** The calls to the main thread about one replica. */
-interface Owner {
-  endWrite(outcome: WriteOutcome): Promise<void>;
-  failed(error: Error): void;
+interface ReplicaInPipelineOptions {
+  readonly main: ThreadChannel<MainThreadWriteCalls>;
+  /** The id of the write in the calls to the main thread. */
+  readonly write: number;
+  readonly timer: TransferTimer | undefined;
+  /** Called when the main thread has taken the replica back. */
+  readonly onEnded: () => void;
 }
 
-/** This thread's handles of files that the main thread has opened. Closing one leaves its descriptor open. */
-interface BorrowedFiles {
-  readonly data: BlockFile;
-  readonly meta: BlockFile;
-}
-
-/** A replica that this worker writes (ReplicaInPipeline). */
+/** A replica whose files the main thread has lent to this worker (ReplicaInPipeline). */
 export class ReplicaInPipeline {
   readonly writer: ReplicaWriter;
-  private readonly borrowed: BorrowedFiles;
-  private readonly owner: Owner;
+  private readonly options: ReplicaInPipelineOptions;
   private ending: Promise<void> | undefined;
 
-  constructor(writer: ReplicaWriter, borrowed: BorrowedFiles, owner: Owner) {
+  constructor(writer: ReplicaWriter, options: ReplicaInPipelineOptions) {
     this.writer = writer;
-    this.borrowed = borrowed;
-    this.owner = owner;
+    this.options = options;
   }
 
   /**
@@ -145,8 +128,9 @@ export class ReplicaInPipeline {
     else throw new Error('the replica was taken over');
   }
 
+  /** Reports a disk error to the store. */
   diskFailed(error: Error): void {
-    this.owner.failed(error);
+    this.options.main.notify('writeFailed', this.options.write, error);
   }
 
   private async giveBack(plan: WritePlan | typeof ABANDONED, expectedDigest?: Uint8Array): Promise<void> {
@@ -155,12 +139,25 @@ export class ReplicaInPipeline {
       await this.stopUsingFiles();
       if (plan.kind !== 'abandoned') outcome = this.outcomeOf(plan, expectedDigest);
     } finally {
-      await this.owner.endWrite(outcome);
+      await this.reportOutcome(outcome);
     }
   }
 
+  private async reportOutcome(outcome: WriteOutcome): Promise<void> {
+    const { main, write, timer, onEnded } = this.options;
+    timer?.enter(Step.mainThread);
+    let storeMs: number | undefined;
+    try {
+      storeMs = await main.call('endWrite', write, outcome);
+    } finally {
+      countStoreTime(timer, storeMs);
+      onEnded();
+    }
+  }
+
+  /** Closes this thread's handles of the files. Their descriptors stay open until the main thread closes them. */
   private async stopUsingFiles(): Promise<void> {
-    const { data, meta } = this.borrowed;
+    const { data, meta } = this.writer;
     try {
       await this.writer
         .stop()
