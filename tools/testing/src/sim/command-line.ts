@@ -74,15 +74,18 @@ export interface SimCommand
   readonly options: Omit<SimOptions, 'seed'>;
 }
 
-/** Throws an error that names the flag if one is unknown or has a bad value. */
-export function parseCommandLine(args: readonly string[]): SimCommand {
+/**
+ * Throws an error that names the flag if one is unknown or has a bad value.
+ * @param args by default those of this process
+ */
+export function parseCommandLine(args?: string[]): SimCommand {
   const ofType = (type: 'string' | 'boolean', names: readonly string[]) =>
     names.map((name) => [name, { type }] as const);
   const flags = [
     ...ofType('string', [...Object.keys(NUMBERS), ...TEXTS]),
     ...ofType('boolean', [...SWITCHES, ...MODES]),
   ];
-  const { values } = parseArgs({ args: [...args], options: Object.fromEntries(flags) });
+  const { values } = parseArgs({ args, options: Object.fromEntries(flags) });
   for (const [one, other] of [
     ['real', 'modelled'],
     ['minutes', 'runs'],

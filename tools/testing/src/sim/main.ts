@@ -69,7 +69,7 @@ function lineOf(
   return `seed ${seed} (${dataPath ? `real, ${dataPath.scenario}` : 'modelled'}): ${outcome}; ${[size, ...done, `trace ${trace}`].join(', ')}`;
 }
 
-const command = parseCommandLine(process.argv.slice(2));
+const command = parseCommandLine();
 // PERF: faults cause thousands of errors. With --log, an unexpected one has its stack.
 if (!command.log) Error.stackTraceLimit = 0;
 if (command.help) print(HELP);

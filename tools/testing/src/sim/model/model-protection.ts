@@ -9,7 +9,7 @@ export class ModelProtectedDirectories {
   private isDeep = false;
 
   configure(m: CommandMessage<typeof CommandKind.CONFIGURE>): void {
-    this.paths = (m.protectedDirectories ?? '').split(',').filter((path) => path !== '');
+    this.paths = m.protectedDirectories.split(',').filter((path) => path !== '');
     this.isDeep = m.protectedSubdirectories === true;
   }
 

@@ -93,7 +93,7 @@ export class ModelFileSystem {
         const m = message as Message<typeof kind>;
         this.protection.configure(m);
         this.minBlockBytes = m.minBlockSizeBytes;
-        this.retention.isOn = (m.deleteRetentionMs ?? 0) > 0;
+        this.retention.isOn = m.deleteRetentionMs > 0;
         this.ownersSetQuota = m.ownersSetQuota === true;
         this.accessTimePrecisionMs = m.accessTimePrecisionMs;
         return 'true';
