@@ -136,7 +136,8 @@ export function drawSettings(random: Random): SimSettings {
   const softMs = one(3000, 8000, 20_000);
   return {
     raft: {
-      ...one({ electionTicks: 6, leaseTicks: 3 }, {}, { electionTicks: 20, leaseTicks: 10 }),
+      // As in the product, a lease outlasts the time between two heartbeats.
+      ...one({ electionTicks: 6, leaseTicks: 4 }, {}, { electionTicks: 20, leaseTicks: 10 }),
       appendBytes: one(100, 300, 4096),
       cacheBytes: one(16, 64, 1024) << 10,
     },

@@ -10,7 +10,7 @@ export class ModelProtectedDirectories {
 
   configure(m: CommandMessage<typeof CommandKind.CONFIGURE>): void {
     this.paths = m.protectedDirectories.split(',').filter((path) => path !== '');
-    this.isDeep = m.protectedSubdirectories === true;
+    this.isDeep = m.protectedSubdirectories;
   }
 
   /** Returns true when the directory at `path` cannot be deleted or moved, because of itself or another directory. */

@@ -94,7 +94,7 @@ export class ModelFileSystem {
         this.protection.configure(m);
         this.minBlockBytes = m.minBlockSizeBytes;
         this.retention.isOn = m.deleteRetentionMs > 0;
-        this.ownersSetQuota = m.ownersSetQuota === true;
+        this.ownersSetQuota = m.ownersSetQuota;
         this.accessTimePrecisionMs = m.accessTimePrecisionMs;
         return 'true';
       }
