@@ -17,6 +17,8 @@ const DENIED = 'AccessControlException';
 const SECRET = '/p/d/secret';
 
 interface PageRequest extends Partial<CallContext> {
+  readonly snapshotRoot?: string;
+  readonly fromSnapshot?: string;
   readonly toSnapshot?: string;
   /** The index of the first created entry; by default the first page is read. */
   readonly index?: number;
@@ -48,7 +50,15 @@ function namespace() {
   const audited: AccessDecision[] = [];
 
   /** The created names on a page of two entries, or the exception. */
-  const page = ({ toSnapshot = 't', index, user = 'ann', groups = ['staff'], ...rest }: PageRequest = {}): string => {
+  const page = ({
+    snapshotRoot = '/p/d',
+    fromSnapshot = 's',
+    toSnapshot = 't',
+    index,
+    user = 'ann',
+    groups = ['staff'],
+    ...rest
+  }: PageRequest = {}): string => {
     const context = {
       ...internalCallContext(user),
       protocol: undefined,
@@ -62,7 +72,7 @@ function namespace() {
       observe: (one: AccessDecision) => audited.push(one),
     };
     const cursor: SnapshotDiffReportCursorProto = { startPath: new Uint8Array(0), index: index ?? -1 };
-    const request = { snapshotRoot: '/p/d', fromSnapshot: 's', toSnapshot, cursor };
+    const request = { snapshotRoot, fromSnapshot, toSnapshot, cursor };
     let result = 'no response';
     service.findPage(new Caller(user, groups, false).inCall(call), request, context, 2, (found) => {
       result = isFailure(found)
@@ -86,6 +96,22 @@ test('a later page is denied to another user, without the group, and after the p
   assert.equal(page({ index: 1, groups: [] }), DENIED);
   chmod('/p', 0o700);
   assert.equal(page({ index: 1 }), DENIED);
+});
+
+test('the current state and a subdirectory, also a renamed one, do not show the names in a private directory', () => {
+  const { page, harness, mkdirs, chmod, snapshot } = namespace();
+  const bob = { user: 'bob', groups: [], fromSnapshot: 'u' };
+  mkdirs('/p/d/a/private');
+  snapshot('u');
+  chmod('/p/d/a/private', 0o700);
+  mkdirs('/p/d/a/private/name');
+  assert.equal(page({ toSnapshot: '' }), DENIED);
+  snapshot('v');
+  assert.equal(page({ ...bob, snapshotRoot: '/p/d/a', toSnapshot: 'v' }), DENIED);
+  harness.run('root', CommandKind.RENAME, { source: '/p/d/a', destination: '/p/d/z' });
+  assert.equal(page({ ...bob, snapshotRoot: '/p/d/z', toSnapshot: 'v' }), DENIED);
+  mkdirs('/p/d/b/x');
+  assert.equal(page({ ...bob, snapshotRoot: '/p/d/b', toSnapshot: '' }), 'x');
 });
 
 test('a later page is checked against a new snapshot that has the name of a deleted one', () => {

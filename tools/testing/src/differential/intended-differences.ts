@@ -79,6 +79,12 @@ const WANTED_DIFFERENCES: readonly WantedDifference[] = [
     why: 'Both refuse to compare snapshots of /.reserved/.inodes, with other words.',
   },
   {
+    calls: /^getSnapshotDiffReport/,
+    here: /^AccessControlException: Permission denied: .*access=READ,/,
+    there: /./,
+    why: 'Apache checks neither the current state nor a compared subdirectory, and shows the names in private directories.',
+  },
+  {
     calls: /^getErasureCodingPolicy$/,
     here: /^FileNotFoundException: Path not found: (\/.reserved|.*\/.snapshot)$/,
     there: /^{}$/,

@@ -9,13 +9,12 @@ import { PathResolutionMode, resolvePath } from '../../permissions/resolve.js';
 import { SubtreeAccessScan } from '../../permissions/subtree-scan.js';
 import type { Refusal } from '../../refusal.js';
 import type { Snapshot } from '../../snapshots/snapshot-manager.js';
-import { joinPath } from '../../tree/path.js';
-import { type ResolvedPath, resolvedPathOf } from '../../tree/resolved-path.js';
+import type { ResolvedPath } from '../../tree/resolved-path.js';
 import { asDirectory, directoryNotFoundRefusal } from '../../tree/snapshottable.js';
 import type { InodeTree } from '../../tree/tree.js';
 import { type DiffModifiedEntry, SnapshotDiffComputation } from './snapshot-diff.js';
 import { DOT_SNAPSHOT, liveOrSnapshotTreeAt } from './snapshot-tree.js';
-import { type RelativePathComponents, TreeAtSnapshot } from './tree-version.js';
+import { pathInSnapshot, type RelativePathComponents, TreeAtSnapshot } from './tree-version.js';
 
 /** A requested comparison, whose steps have not run yet. */
 export interface PendingSnapshotDiff {
@@ -84,9 +83,9 @@ export function compareSnapshots(
 }
 
 /**
- * Scans that check whether the caller may read every directory in these snapshots
- * (FSDirSnapshotOp.checkSubtreeReadPermission). Superusers need no scan. The current state, whose name is empty, needs
- * none either: Apache searches it below ".snapshot", where it does not exist.
+ * Scans that check whether the caller may read every directory of the compared tree in these snapshots
+ * (FSDirSnapshotOp.checkSubtreeReadPermission). A diff shows names from both states. So unlike in HDFS, the current
+ * state, whose name is empty, is scanned too, and so is a directory below the snapshottable one.
  */
 export function snapshotReadPermissionScans(
   tree: InodeTree,
@@ -96,45 +95,32 @@ export function snapshotReadPermissionScans(
   names: readonly string[],
 ): SubtreeAccessScan[] {
   if (caller.superuser) return [];
-  if (tree.authorizer !== undefined) return readersUnderPolicies(tree, store, caller, path, names);
-  const scans: SubtreeAccessScan[] = [];
-  for (const name of names) {
-    if (name === '') continue;
-    const text = `${path}/${DOT_SNAPSHOT}/${name}`;
-    const seen = liveOrSnapshotTreeAt(tree, text);
-    const top = resolvePath(seen, caller, text, PathResolutionMode.USE);
-    if (isFailure(top) || top.last?.kind !== InodeKind.DIRECTORY) continue;
-    scans.push(
-      new SubtreeAccessScan(seen, seen.isSnapshot ? seen.store : store, caller, top.last, path, Access.READ, 'diff'),
-    );
-  }
-  return scans;
-}
-
-/**
- * Policies match the text of paths, so the scans get the resolved ones. A diff shows names from both states. So unlike
- * in HDFS, the current state is scanned too, and so is a directory below the snapshottable one.
- */
-function readersUnderPolicies(
-  tree: InodeTree,
-  store: StoreReader,
-  caller: Caller,
-  path: string,
-  names: readonly string[],
-): SubtreeAccessScan[] {
   const resolved = resolvePath(tree, caller, path, PathResolutionMode.USE);
-  const root = !isFailure(resolved) && resolved.last?.kind === InodeKind.DIRECTORY && rootOf(tree, resolved.last);
+  const compared = isFailure(resolved) ? undefined : resolved.last;
+  const root = compared?.kind === InodeKind.DIRECTORY && rootOf(tree, compared);
   // compareSnapshots refuses such a call.
   if (!root) return [];
-  const { depth } = resolvedPathOf(root);
   return names.flatMap((name) => {
-    const text = joinPath(resolved.components.toSpliced(depth, 0, ...(name === '' ? [] : [DOT_SNAPSHOT, name])));
+    const text = name === '' ? pathOf(compared) : snapshotPathOf(tree, root, name, compared);
+    if (text === undefined) return [];
     const seen = liveOrSnapshotTreeAt(tree, text);
     const top = resolvePath(seen, INTERNAL_CALLER, text, PathResolutionMode.USE);
     if (isFailure(top) || top.last?.kind !== InodeKind.DIRECTORY) return [];
     const rows = seen.isSnapshot ? seen.store : store;
-    return [new SubtreeAccessScan(seen, rows, caller, top.last, top.text, Access.READ_EXECUTE, 'diff')];
+    // Policies match the text of paths, so they get the resolved one. Otherwise a refusal has the caller's, as in HDFS.
+    return tree.authorizer === undefined
+      ? new SubtreeAccessScan(seen, rows, caller, top.last, path, Access.READ, 'diff')
+      : new SubtreeAccessScan(seen, rows, caller, top.last, top.text, Access.READ_EXECUTE, 'diff');
   });
+}
+
+/** The path of `directory` in a snapshot of `root`, where it may have another name. Undefined if it is not there. */
+function snapshotPathOf(tree: InodeTree, root: Directory, name: string, directory: Directory): string | undefined {
+  const snapshot = tree.snapshots.find(root.id, name);
+  const below = snapshot && pathInSnapshot(tree, snapshot, directory.id);
+  return below === undefined
+    ? undefined
+    : `${root.parent === null ? '' : pathOf(root)}/${DOT_SNAPSHOT}/${name}${below}`;
 }
 
 /**
