@@ -1,5 +1,6 @@
+import { compareUtf8 } from '@rfs/base/bytes';
 import { binarySearchFirst } from '@rfs/base/collections';
-import type { Failure } from '@rfs/base/failure';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type {
   SnapshotDiffReportCursorProto,
@@ -15,6 +16,8 @@ export interface SnapshotDiff {
   readonly root: string;
   readonly changes: readonly DiffModifiedEntry[];
   readonly forwards: boolean;
+  /** True if one side is the current state, so that the changes can differ from page to page. */
+  readonly hasCurrentState: boolean;
 }
 
 type Names = readonly string[];
@@ -69,28 +72,77 @@ export function isEndCursor({ startPath, index }: SnapshotDiffReportCursorProto)
   return startPath.length === 0 && index === ENDS.index;
 }
 
+/** Matches the path in a cursor, and the entry that may follow it. No path contains `//`. */
+const NAMED_ENTRY = /^(.*)\/\/(created|deleted)\/(.+)$/s;
+
+/** An index in the changes, and one in the entries of that change, with the created ones first; -1 is the change itself. */
+interface Position {
+  readonly change: number;
+  readonly index: number;
+}
+
 /**
- * Returns a page with at most `limit` entries, starting at the cursor. The cursor contains the path of a change, and
- * the index of one of its entries, with the created ones first; -1 means the change itself (SnapshotDiffListingInfo).
+ * As in HDFS (SnapshotDiffListingInfo), a cursor has the path of a change and an index. Entries can appear in a diff with
+ * the current state or leave it, which shifts the indexes. So the cursor of such a diff also names the entry.
  */
+function cursorAt(
+  { changes, hasCurrentState }: SnapshotDiff,
+  { change, index }: Position,
+): SnapshotDiffReportCursorProto {
+  const { path, created, deleted } = changes[change] as DiffModifiedEntry;
+  if (!hasCurrentState || index < 0) return { startPath: bytesOf(path), index };
+  const entry =
+    index < created.length ? `created/${created[index]?.name}` : `deleted/${deleted[index - created.length]?.name}`;
+  return { startPath: Buffer.from(`${path.join('/')}//${entry}`), index };
+}
+
+/** Finds the position of a cursor. If its entry has left a diff with the current state, this is the next entry. */
+function positionOf(
+  { changes, hasCurrentState }: SnapshotDiff,
+  cursor: SnapshotDiffReportCursorProto,
+): Position | Failure {
+  if (isEndCursor(cursor)) return { change: 0, index: -1 };
+  const text = Buffer.from(cursor.startPath).toString('utf8');
+  const [, start = text, list, entry] = NAMED_ENTRY.exec(text) ?? [];
+  const names = start === '' ? [] : start.split('/');
+  const change = binarySearchFirst(changes, ({ path }) => compareDiffPaths(path, names) >= 0);
+  const found = changes[change];
+  const known = found !== undefined && compareDiffPaths(found.path, names) === 0 ? found : undefined;
+  if (hasCurrentState && (entry !== undefined || cursor.index < 0)) {
+    if (known === undefined || entry === undefined) return { change, index: -1 };
+    const isReached = ({ name }: { name: string }): boolean => compareUtf8(name, entry) >= 0;
+    const index =
+      list === 'created'
+        ? binarySearchFirst(known.created, isReached)
+        : known.created.length + binarySearchFirst(known.deleted, isReached);
+    return { change, index };
+  }
+  if (known !== undefined && cursor.index < known.created.length + known.deleted.length) {
+    return { change, index: cursor.index };
+  }
+  // HDFS responds with a last page or skips entries, so that an incomplete diff looks complete.
+  return failure(
+    'SnapshotException',
+    'The cursor is not in this snapshot diff. Read the diff again from its first page.',
+  );
+}
+
+/** Returns a page with at most `limit` entries, starting at the cursor. */
 export function snapshotDiffReportPage(
-  { changes, forwards }: SnapshotDiff,
+  diff: SnapshotDiff,
   cursor: SnapshotDiffReportCursorProto = ENDS,
   limit = Number.POSITIVE_INFINITY,
-): SnapshotDiffReportListingProto {
+): SnapshotDiffReportListingProto | Failure {
+  const { changes, forwards } = diff;
+  const start = positionOf(diff, cursor);
+  if (isFailure(start)) return start;
   const page = new Page(limit);
-  const start = Buffer.from(cursor.startPath).toString('utf8');
-  const names = start.split('/');
-  const found = binarySearchFirst(changes, ({ path }) => compareDiffPaths(path, names) >= 0);
-  const isKnown = compareDiffPaths(changes[found]?.path ?? [], names) === 0;
-  const first = start === '' ? 0 : isKnown ? found : changes.length;
-  let { index } = cursor;
+  let { index } = start;
   let next = ENDS;
-  for (let at = first; at < changes.length; at++) {
-    const change = changes[at] as DiffModifiedEntry;
-    const stopped = page.add(change, index);
+  for (let at = start.change; at < changes.length; at++) {
+    const stopped = page.add(changes[at] as DiffModifiedEntry, index);
     if (stopped !== undefined) {
-      next = { startPath: bytesOf(change.path), index: stopped };
+      next = cursorAt(diff, { change: at, index: stopped });
       break;
     }
     index = -1;

@@ -22,6 +22,8 @@ interface PageRequest extends Partial<CallContext> {
   readonly toSnapshot?: string;
   /** The index of the first created entry; by default the first page is read. */
   readonly index?: number;
+  /** The name of that entry, which a cursor has in a diff with the current state. */
+  readonly name?: string;
 }
 
 /** `/p/d` with the snapshots `s` and `t`, between which `a` to `e` were created. Only the group `staff` may read `secret`. */
@@ -55,6 +57,7 @@ function namespace() {
     fromSnapshot = 's',
     toSnapshot = 't',
     index,
+    name,
     user = 'ann',
     groups = ['staff'],
     ...rest
@@ -71,7 +74,8 @@ function namespace() {
       nowMs: () => clock.nowMs(),
       observe: (one: AccessDecision) => audited.push(one),
     };
-    const cursor: SnapshotDiffReportCursorProto = { startPath: new Uint8Array(0), index: index ?? -1 };
+    const startPath = Buffer.from(name === undefined ? '' : `//created/${name}`);
+    const cursor: SnapshotDiffReportCursorProto = { startPath, index: index ?? -1 };
     const request = { snapshotRoot, fromSnapshot, toSnapshot, cursor };
     let result = 'no response';
     service.findPage(new Caller(user, groups, false).inCall(call), request, context, 2, (found) => {
@@ -156,12 +160,12 @@ test('only the next page of the same RPC client continues in the state of its fi
   const secondPage = (first: PageRequest, second: PageRequest): string => {
     const { page, mkdirs } = namespace();
     page({ toSnapshot: '', ...first });
-    mkdirs('/p/d/0');
-    return page({ toSnapshot: '', index: 1, ...second });
+    for (const name of ['0', 'bb', 'cc']) mkdirs(`/p/d/${name}`);
+    return page({ toSnapshot: '', index: 1, name: 'b', ...second });
   };
   assert.equal(secondPage({}, {}), 'bc');
-  assert.equal(secondPage({}, { clientId: new Uint8Array(16).fill(1) }), 'ab');
-  assert.equal(secondPage({}, { index: 2 }), 'bc');
-  assert.equal(secondPage({}, { index: -1 }), '0');
-  assert.equal(secondPage({ protocol: 'webhdfs' }, { protocol: 'webhdfs' }), 'ab');
+  assert.equal(secondPage({}, { clientId: new Uint8Array(16).fill(1) }), 'bbb');
+  assert.equal(secondPage({}, { index: 2, name: 'c' }), 'ccc');
+  assert.equal(secondPage({}, { index: -1, name: undefined }), '0');
+  assert.equal(secondPage({ protocol: 'webhdfs' }, { protocol: 'webhdfs' }), 'bbb');
 });

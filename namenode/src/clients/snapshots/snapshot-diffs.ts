@@ -106,6 +106,7 @@ export class SnapshotDiffService {
     const diff = yield* visibleDiff(comparison, checks, kept?.changes);
     if (isFailure(diff)) return diff;
     const page = snapshotDiffReportPage(diff, cursor, limit);
+    if (isFailure(page)) return page;
     const next = page.cursor as SnapshotDiffReportCursorProto;
     if (isEndCursor(next)) this.unfinished.delete(key);
     else {
@@ -122,7 +123,7 @@ export class SnapshotDiffService {
 
 /** Checks the permissions, and then computes the changes unless they are `known`. */
 function* visibleDiff(
-  { root, forwards, difference }: PendingSnapshotDiff,
+  { root, forwards, hasCurrentState, difference }: PendingSnapshotDiff,
   checks: PermissionScans,
   known?: readonly DiffModifiedEntry[],
 ): Steps<SnapshotDiff | Failure> {
@@ -130,7 +131,12 @@ function* visibleDiff(
   if (denial !== undefined) return denial;
   while (known === undefined && difference?.step() === false) yield;
   if (difference?.refusal !== undefined) return difference.refusal;
-  return { root, forwards, changes: filterVisibleDiffEntries(known ?? difference?.changes ?? [], checks) };
+  return {
+    root,
+    forwards,
+    hasCurrentState,
+    changes: filterVisibleDiffEntries(known ?? difference?.changes ?? [], checks),
+  };
 }
 
 /** Runs the scans, the last one first. Returns the first refusal, or `otherwise` if all pass. */
