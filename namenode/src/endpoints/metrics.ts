@@ -212,7 +212,7 @@ const GAUGES: readonly Reading<MetricSources>[] = [
 const GROUP_TOTALS: readonly Reading<GroupSources>[] = [
   [
     'rfs_rpc_connections_refused_total',
-    'Connections rejected because of the connection limit',
+    'Connections closed at the limit of their number or of their memory',
     ({ rpc }) => rpc.stats.connectionsRefused,
   ],
   [
