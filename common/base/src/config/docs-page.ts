@@ -53,7 +53,7 @@ function row(declarations: readonly Declaration[]): string {
     return owners.length === declarations.length ? note : `${note} on the ${readersOf(owners)}`;
   });
   const meaning = help + otherHelp.join('') + (notes.length === 0 ? '' : ` (${notes.join(', ')})`);
-  return `| \`${key}\` | ${defaultText ? `\`${defaultText}\`` : ''} | ${cell(type.expects)} | ${cell(meaning)} |`;
+  return `| \`${key}\` | ${defaultText ? cell(`\`${defaultText}\``) : ''} | ${cell(type.expects)} | ${cell(meaning)} |`;
 }
 
 function notesOf(option: Option<unknown>): string[] {
