@@ -23,7 +23,7 @@ interface PageRequest extends Partial<CallContext> {
   /** The index of the first created entry; by default the first page is read. */
   readonly index?: number;
   /** The name of that entry, which a cursor has in a diff with the current state. */
-  readonly name?: string;
+  readonly name?: string | undefined;
 }
 
 /** `/p/d` with the snapshots `s` and `t`, between which `a` to `e` were created. Only the group `staff` may read `secret`. */
