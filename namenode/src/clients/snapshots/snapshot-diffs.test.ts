@@ -17,9 +17,13 @@ const DENIED = 'AccessControlException';
 const SECRET = '/p/d/secret';
 
 interface PageRequest extends Partial<CallContext> {
+  readonly snapshotRoot?: string;
+  readonly fromSnapshot?: string;
   readonly toSnapshot?: string;
   /** The index of the first created entry; by default the first page is read. */
   readonly index?: number;
+  /** The name of that entry, which a cursor has in a diff with the current state. */
+  readonly name?: string | undefined;
 }
 
 /** `/p/d` with the snapshots `s` and `t`, between which `a` to `e` were created. Only the group `staff` may read `secret`. */
@@ -48,7 +52,16 @@ function namespace() {
   const audited: AccessDecision[] = [];
 
   /** The created names on a page of two entries, or the exception. */
-  const page = ({ toSnapshot = 't', index, user = 'ann', groups = ['staff'], ...rest }: PageRequest = {}): string => {
+  const page = ({
+    snapshotRoot = '/p/d',
+    fromSnapshot = 's',
+    toSnapshot = 't',
+    index,
+    name,
+    user = 'ann',
+    groups = ['staff'],
+    ...rest
+  }: PageRequest = {}): string => {
     const context = {
       ...internalCallContext(user),
       protocol: undefined,
@@ -61,8 +74,9 @@ function namespace() {
       nowMs: () => clock.nowMs(),
       observe: (one: AccessDecision) => audited.push(one),
     };
-    const cursor: SnapshotDiffReportCursorProto = { startPath: new Uint8Array(0), index: index ?? -1 };
-    const request = { snapshotRoot: '/p/d', fromSnapshot: 's', toSnapshot, cursor };
+    const startPath = Buffer.from(name === undefined ? '' : `//created/${name}`);
+    const cursor: SnapshotDiffReportCursorProto = { startPath, index: index ?? -1 };
+    const request = { snapshotRoot, fromSnapshot, toSnapshot, cursor };
     let result = 'no response';
     service.findPage(new Caller(user, groups, false).inCall(call), request, context, 2, (found) => {
       result = isFailure(found)
@@ -86,6 +100,22 @@ test('a later page is denied to another user, without the group, and after the p
   assert.equal(page({ index: 1, groups: [] }), DENIED);
   chmod('/p', 0o700);
   assert.equal(page({ index: 1 }), DENIED);
+});
+
+test('the current state and a subdirectory, also a renamed one, do not show the names in a private directory', () => {
+  const { page, harness, mkdirs, chmod, snapshot } = namespace();
+  const bob = { user: 'bob', groups: [], fromSnapshot: 'u' };
+  mkdirs('/p/d/a/private');
+  snapshot('u');
+  chmod('/p/d/a/private', 0o700);
+  mkdirs('/p/d/a/private/name');
+  assert.equal(page({ toSnapshot: '' }), DENIED);
+  snapshot('v');
+  assert.equal(page({ ...bob, snapshotRoot: '/p/d/a', toSnapshot: 'v' }), DENIED);
+  harness.run('root', CommandKind.RENAME, { source: '/p/d/a', destination: '/p/d/z' });
+  assert.equal(page({ ...bob, snapshotRoot: '/p/d/z', toSnapshot: 'v' }), DENIED);
+  mkdirs('/p/d/b/x');
+  assert.equal(page({ ...bob, snapshotRoot: '/p/d/b', toSnapshot: '' }), 'x');
 });
 
 test('a later page is checked against a new snapshot that has the name of a deleted one', () => {
@@ -130,12 +160,12 @@ test('only the next page of the same RPC client continues in the state of its fi
   const secondPage = (first: PageRequest, second: PageRequest): string => {
     const { page, mkdirs } = namespace();
     page({ toSnapshot: '', ...first });
-    mkdirs('/p/d/0');
-    return page({ toSnapshot: '', index: 1, ...second });
+    for (const name of ['0', 'bb', 'cc']) mkdirs(`/p/d/${name}`);
+    return page({ toSnapshot: '', index: 1, name: 'b', ...second });
   };
   assert.equal(secondPage({}, {}), 'bc');
-  assert.equal(secondPage({}, { clientId: new Uint8Array(16).fill(1) }), 'ab');
-  assert.equal(secondPage({}, { index: 2 }), 'bc');
-  assert.equal(secondPage({}, { index: -1 }), '0');
-  assert.equal(secondPage({ protocol: 'webhdfs' }, { protocol: 'webhdfs' }), 'ab');
+  assert.equal(secondPage({}, { clientId: new Uint8Array(16).fill(1) }), 'bbb');
+  assert.equal(secondPage({}, { index: 2, name: 'c' }), 'ccc');
+  assert.equal(secondPage({}, { index: -1, name: undefined }), '0');
+  assert.equal(secondPage({ protocol: 'webhdfs' }, { protocol: 'webhdfs' }), 'bbb');
 });
