@@ -318,13 +318,13 @@ export class DatanodeAdminManager {
     const { map, config, placement, topology } = this.deps;
     // The replicas in a location hint may have been deleted by the former nameservice.
     if (map.isHinted(slot)) return false;
-    if (map.isGroup(slot)) return blockGroupAllowsDecommission(map, slot, leaving, this.writtenAt(slot));
+    if (map.isGroup(slot)) return blockGroupAllowsDecommission(map, slot, leaving, this.pipelineOf(slot));
     const { counts } = this;
     const live = counts.live - counts.liveStale;
     const state = map.stateOf(slot);
     const maintenance = leaving.underMaintenance;
     if (state === BlockState.UNDER_CONSTRUCTION) {
-      const serving = this.writtenAt(slot).filter(({ storage }) => storage.datanode.inService);
+      const serving = this.pipelineOf(slot).filter(({ storage }) => storage.datanode.inService);
       return serving.length >= config.minReplication;
     }
     if (state === BlockState.COMMITTED) return live >= config.minReplication;
@@ -340,6 +340,14 @@ export class DatanodeAdminManager {
   private writtenAt(slot: number): InternalBlockLocation[] {
     const construction = this.deps.map.open.get(slot);
     return construction === undefined ? [] : this.deps.recovery.internalBlocks(slot, construction);
+  }
+
+  /** Like `writtenAt`, without the replicas that the recorded pipeline does not write to, such as a copy from before an append. */
+  private pipelineOf(slot: number): InternalBlockLocation[] {
+    const construction = this.deps.map.open.get(slot);
+    return this.writtenAt(slot).filter(
+      ({ storage, blockIndex }) => construction!.expected.length === 0 || construction!.expects(storage, blockIndex),
+    );
   }
 }
 

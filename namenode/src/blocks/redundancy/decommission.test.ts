@@ -133,6 +133,17 @@ test('a replication factor above the number of datanodes does not block decommis
   assert.deepEqual(states(cluster, 0), ['DECOMMISSIONED']);
 });
 
+test('a replica outside the pipeline of an open block does not let the only datanode of that pipeline leave', () => {
+  const cluster = new BlockManagerHarness().start(2).lead();
+  const expected = [{ datanodeUuid: testDatanodeUuid(0), storageId: testStorageId(0) }];
+  cluster.blocks.events.blockAllocated(1 as BlockId, 1001 as GenerationStamp, 1 as InodeId, 1, expected);
+  cluster.incremental(0, 'RECEIVING', { id: 1, ...BLOCK });
+  cluster.received(1, 1001, 100, 1);
+  leave(cluster, 0);
+  rounds(cluster, 12);
+  assert.deepEqual(states(cluster, 0), ['DECOMMISSION_INPROGRESS']);
+});
+
 test('for decommissioning, the last block of an open file needs only the minimum replication on other datanodes', () => {
   const cluster = new BlockManagerHarness().start(4).lead();
   const open = (id: number, ...datanodes: readonly number[]): void => {

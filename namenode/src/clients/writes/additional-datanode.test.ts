@@ -40,7 +40,7 @@ test('a client that no longer writes a file gets the reason when it requests ano
   assert.equal(requestAs('bob'), `FileNotFoundException: File does not exist: ${bob}`);
 });
 
-test('a pipeline gets a second datanode in its own rack only if no other rack has one and the replication allows it', () => {
+test('a pipeline gets a second datanode in its own rack only if no other rack has one', () => {
   const cluster = new BlockManagerHarness().start(4, 2).lead();
   const datanodes = cluster.blocks.datanodeReport('LIVE');
   const first = datanodes[0]!;
@@ -61,5 +61,5 @@ test('a pipeline gets a second datanode in its own rack only if no other rack ha
   };
   assert.deepEqual(racksOfAdded(3, []), ['other']);
   assert.deepEqual(racksOfAdded(3, otherRack), ['same']);
-  assert.deepEqual(racksOfAdded(2, otherRack), []);
+  assert.deepEqual(racksOfAdded(2, otherRack), ['same']);
 });

@@ -127,10 +127,13 @@ export function chooseAdditionalPipelineTargets(
 ): DatanodeStorageInfo[] {
   const { blocks, clock } = deps;
   const machine = file.clientMachine;
-  const request = {
+  const request: PlacementRequest = {
     blockId,
     writer: machine === '' ? undefined : blocks.clients.locate(machine, 'write'),
+    replicas: count,
     chosen: existing,
+    // HDFS fails the writer instead. The block is spread over the racks when it is complete.
+    mayExceedRackLimit: true,
     excluded,
     favored: [],
     blockSizeBytes: file.blockSizeBytes,
@@ -139,11 +142,5 @@ export function chooseAdditionalPipelineTargets(
     avoidLocalNode: false,
     avoidLocalRack: false,
   };
-  const choose = (replicas: number) =>
-    blocks.chooseTargets({ ...request, replicas }, clock.monotonicMs()).slice(0, count);
-  const added = choose(count);
-  // The limit per rack grows with the number of replicas. HDFS counts only those of the new pipeline, so it refuses a second
-  // datanode in the same rack although the file's replication allows one.
-  const missing = requiredDatanodeCount(file.redundancy) - existing.length;
-  return [...existing, ...(added.length < count && missing > count ? choose(missing) : added)];
+  return [...existing, ...blocks.chooseTargets(request, clock.monotonicMs()).slice(0, count)];
 }

@@ -58,11 +58,11 @@ export function checkRelease(
     const own = ids.filter((id) => listed.some((each) => each.id === id && each.storage.datanode === leaving));
     if (own.length === 0) continue;
     const { underMaintenance } = leaving;
-    if (!isStriped)
-      assertSpared(
-        servingCountOf(block.id),
-        Math.min(replication, underMaintenance ? maintenanceMinReplication : defaultReplication),
-      );
+    // Replicas in maintenance are expected to return, so they count above the minimum.
+    const maintained = holdersOf(block.id).filter((uuid) => blocks.datanodes.get(uuid)?.underMaintenance).length;
+    const least = Math.min(replication, maintenanceMinReplication);
+    const wanted = underMaintenance ? least : Math.max(least, Math.min(replication - maintained, defaultReplication));
+    if (!isStriped) assertSpared(servingCountOf(block.id), wanted);
     else if (underMaintenance)
       assertSpared(ids.filter(servingCountOf).length, countNonEmptyDataBlocks(SIM_EC_POLICY, block.lengthBytes));
     else assertSpared(own.filter(servingCountOf).length, own.length);

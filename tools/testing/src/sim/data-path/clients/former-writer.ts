@@ -91,9 +91,9 @@ class Forgery {
     this.bytes = bytes;
   }
 
-  isIn({ machine, idText, data, isFinalized }: DiskReplica): boolean {
+  isIn({ machine, idText, data, isFinalized, isTorn }: DiskReplica): boolean {
     const isPrefix = (): boolean => commonPrefixBytes(data.bytes, this.bytes) === data.bytes.length;
-    return machine === this.machine && idText === this.idText && !isFinalized && isPrefix();
+    return machine === this.machine && idText === this.idText && !isFinalized && (isTorn || isPrefix());
   }
 
   /** The datanode must remove the replica, unless it is disturbed. If it restarts first, nothing is promised for the file. */

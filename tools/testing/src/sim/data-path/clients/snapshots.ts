@@ -29,7 +29,9 @@ export async function takeSnapshot(client: ClientContext, closed?: LedgerFile): 
       path: snapshot + file.path.slice(DIRECTORY.length),
       bytes: file.bytes,
       promisedBytes:
-        file === closed || (faults.isCalm() && progress.hasWitness(file)) ? Math.min(flushedBytes, file.flushedBytes) : 0,
+        file === closed || (faults.isCalm() && progress.hasWitness(file))
+          ? Math.min(flushedBytes, file.flushedBytes)
+          : 0,
     }));
   for (const { path, bytes, promisedBytes } of copies) {
     const { lengthBytes } = (await dfs.getFileInfo(path))!;
