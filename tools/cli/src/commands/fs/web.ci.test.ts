@@ -46,6 +46,13 @@ test('files of several blocks are copied between this machine, webhdfs:// and hd
   assert.equal((await fs('-mv', `${web}/a`, '/moved')).err, `mv: \`${web}/a': Does not match target filesystem\n`);
 });
 
+test('a directory is not copied into itself through another URL of its cluster', async () => {
+  await good('-mkdir', '-p', '/tree/sub');
+  const { code, err } = await fs('-cp', '/tree', `${web}/tree/sub`);
+  assert.deepEqual([code, err], [1, `cp: \`/tree' to \`${web}/tree/sub/tree': is a subdirectory of itself\n`]);
+  await good('-cp', '/tree', `${web}/tree2`);
+});
+
 test('a nameservice stands for its namenodes, also when one of them is dead', async () => {
   const { hdfs, namenodes } = cluster.description;
   killHard(namenodes[0]!.pid);

@@ -1,9 +1,10 @@
+import { posix } from 'node:path';
 import { TaskPool } from '@rfs/base/collections';
 import type { FileStatus } from '@rfs/client/dfs';
 import { PRIVATE_FILE_MODE } from '@rfs/client/replacing';
 import { aclFromModeAndEntries } from '@rfs/protocol/attributes';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
-import type { ByteSource } from '../filesystems/contract.js';
+import type { ByteSource, ShellFileSystem } from '../filesystems/contract.js';
 import { globPathItems, type PathItem, resolveLocalPathItem, resolvePathItem } from '../model/path-item.js';
 import { aclAndXAttrApiOf } from './attributes.js';
 import { FsShellCommand } from './command.js';
@@ -96,14 +97,14 @@ export abstract class CommandWithDestination extends FsShellCommand {
   }
 
   protected override async processNamed(source: PathItem): Promise<void> {
-    if (source.existing().kind === 'directory' && source.files === this.target.files) {
+    if (source.existing().kind === 'directory') {
       const destination = await this.destinationOf(source);
-      const from = source.qualified;
-      const to = destination.qualified;
-      if (to === from) throw new PathError(source.toString(), 'are identical', { target: to });
-      if (to.startsWith(from.endsWith('/') ? from : `${from}/`)) {
+      const isSameUrl = source.files === destination.files;
+      if (isSameUrl && destination.path === source.path)
+        throw new PathError(source.toString(), 'are identical', { target: destination.qualified });
+      const isBelow = destination.path !== source.path && destination.path.startsWith(posix.join(source.path, '/'));
+      if (isBelow && (isSameUrl || (await existsAlsoIn(destination.files, source))))
         throw new PathError(source.toString(), 'is a subdirectory of itself', { target: destination.toString() });
-      }
     }
     await super.processNamed(source);
   }
@@ -235,4 +236,10 @@ function checkRaw(source: PathItem, target: PathItem): void {
   const [named, from, to] = isRaw(source) ? [source, '', 'non '] : [target, 'non ', ''];
   const either = `Either both source and target must be in '${RAW}' or neither.`;
   throw new PathError(`'${named}' copy from ${from}'${RAW}' to ${to}'${RAW}'. ${either}`, 'Operation not supported');
+}
+
+/** True if the file system has the same inode under the item's path, because two URLs name one cluster differently. */
+async function existsAlsoIn(files: ShellFileSystem, item: PathItem): Promise<boolean> {
+  const [{ fileId, modifiedMs }, twin] = [item.existing(), await files.status(item.path)];
+  return twin?.fileId === fileId && twin.modifiedMs === modifiedMs;
 }
