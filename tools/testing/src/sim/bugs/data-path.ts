@@ -27,6 +27,7 @@ const remounts = [flushes, frequent('lose unsynced bytes'), manyVictims];
 const recoversDuringOutages: WorldTest[] = [
   ...losesFlushedBytes,
   real(({ aims, recoversEagerly }) => aims === 'flush' && recoversEagerly),
+  real(({ powerFailures }) => powerFailures.losingPercent === 0 && powerFailures.killedPercent === 100),
   ({ outageMs }) => outageMs >= 3000,
 ];
 
@@ -85,7 +86,11 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
     patches: [{ module: RECOVERY, after: 'if (', right: 'absent > 0', wrong: 'false' }],
   },
   'a recovery does not wait for a datanode that the namenode has forgotten in a restart': {
-    needs: [...recoversDuringOutages, frequent('power failure of a datanode')],
+    needs: [
+      ...recoversDuringOutages,
+      frequent('power failure of a datanode'),
+      real(({ powerFailures, replications }) => powerFailures.membersPercent === 100 && replications[0] === 2),
+    ],
     patches: [{ module: RECOVERY, right: 'failed + rfsUnregistered', wrong: 'failed' }],
   },
   'a reader gets the length of any restarted replica': {

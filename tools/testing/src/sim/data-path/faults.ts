@@ -184,9 +184,9 @@ export class RealDatanodeFaults {
       };
     },
     'power failure of a datanode': (machine, forMs) => {
-      const percent = pick(this.random, [0, 0, 50, 100]);
+      const { membersPercent } = this.world.plan.powerFailures;
       for (const member of this.world.cluster.members)
-        if (this.random.below(100) < percent) this.crash(member, this.random.below(forMs + 1));
+        if (this.random.below(100) < membersPercent) this.crash(member, this.drawRebootMs(forMs));
       return this.loseBytes(machine, forMs, (each) => each.losePower());
     },
     'lose unsynced bytes': (machine, forMs) => this.loseBytes(machine, forMs, (each) => each.loseUnsynced()),
@@ -264,7 +264,7 @@ export class RealDatanodeFaults {
   /** Strikes `first` and any subset of the others. The rest may be killed too, and so may the clients. They return one by one. */
   private loseBytes(first: DatanodeMachine, forMs: number, lose: (machine: DatanodeMachine) => void): Repair {
     const { random, world } = this;
-    const [losingPercent, killedPercent] = [pick(random, [0, 0, 50, 100]), pick(random, [0, 100])];
+    const { losingPercent, killedPercent } = world.plan.powerFailures;
     const stopped: DatanodeMachine[] = [];
     this.ledger.checkFlushedBytes();
     for (const machine of this.victims) {
@@ -274,7 +274,7 @@ export class RealDatanodeFaults {
       if (loses) lose(machine);
       else machine.kill();
       stopped.push(machine);
-      this.after(random.below(pick(random, [REBOOT_MS, forMs + 1])), () => {
+      this.after(this.drawRebootMs(forMs), () => {
         machine.start();
         if (world.plan.recoversEagerly) this.after(random.below(REGISTRATION_MS), () => this.recoverOrphans());
       });
@@ -284,6 +284,10 @@ export class RealDatanodeFaults {
     return () => {
       for (const machine of stopped) machine.start();
     };
+  }
+
+  private drawRebootMs(longestMs: number): number {
+    return this.random.below(pick(this.random, [REBOOT_MS, longestMs + 1]));
   }
 
   /** Flips a bit in a finalized replica of the datanode, and sometimes in the other victims' replicas of its block too. */

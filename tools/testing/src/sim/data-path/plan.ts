@@ -112,6 +112,12 @@ export function drawDataPathPlan(random: Random, needsGroups: boolean) {
     /** The datanodes wait for this long or for the clients' timeout, whichever is longer. */
     minDatanodeTimeoutMs: scenario === 'stalled disks' ? 60_000 : pausesNamenodes ? 3000 : one(3000, 3000, 60_000),
     silence: one(...SILENCES),
+    /** A power failure also strikes these percentages of the members and of the other victims, and kills that of the rest. */
+    powerFailures: {
+      membersPercent: one(0, 0, 50, 100),
+      losingPercent: one(0, 0, 50, 100),
+      killedPercent: one(0, 50, 100),
+    },
   };
 }
 

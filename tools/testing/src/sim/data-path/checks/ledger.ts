@@ -61,7 +61,7 @@ export class Ledger {
   readonly forgeries: { isIn(replica: DiskReplica): boolean }[] = [];
   /** True once a disk has failed, lost unsynced data or had a bit flipped. */
   hasLosses = false;
-  private readonly distrusted = new Set<string>();
+  private readonly distrustedUntilMs = new Map<string, number>();
   private readonly world: DataPathWorld;
 
   constructor(world: DataPathWorld) {
@@ -74,14 +74,14 @@ export class Ledger {
     if (this.files.includes(file)) this.files.splice(this.files.indexOf(file), 1);
   }
 
-  /** Readers of the file, also in snapshots, may get any bytes from now on. */
-  distrust(file: LedgerFile): void {
-    this.forget(file);
-    this.distrusted.add(posix.basename(file.path));
+  /** Readers of the file, also in snapshots, may get a former writer's bytes until this time. */
+  distrust({ path }: LedgerFile, untilMs: number): void {
+    const name = posix.basename(path);
+    this.distrustedUntilMs.set(name, Math.max(untilMs, this.distrustedUntilMs.get(name) ?? 0));
   }
 
-  isTrusted({ path }: LedgerFile): boolean {
-    return !this.distrusted.has(posix.basename(path));
+  isTrustedSince({ path }: LedgerFile, sinceMs: number): boolean {
+    return (this.distrustedUntilMs.get(posix.basename(path)) ?? -1) < sinceMs;
   }
 
   /** The file in the namespace, as the log has it now. */

@@ -102,7 +102,7 @@ export class DataPathClient implements ClientContext {
    */
   async read(file: LedgerFile, position: number, lengthBytes: number, parts = 1): Promise<void> {
     const { path, formerVersions, flushedBytes } = file;
-    const versionsBefore = formerVersions.length;
+    const [versionsBefore, beganMs] = [formerVersions.length, this.world.site.scheduler.nowMs];
     const stream = await this.dfs.open(path);
     const into = new Uint8Array(lengthBytes);
     let count = 0;
@@ -110,7 +110,7 @@ export class DataPathClient implements ClientContext {
       if (part > 1) await pause(this.process, this.random.below(READER_PAUSE_MS));
       count += await stream.read(position + count, into.subarray(count, Math.ceil((lengthBytes * part) / parts)));
     }
-    if (!this.ledger.isTrusted(file)) return;
+    if (!this.ledger.isTrustedSince(file, beganMs)) return;
     const versions = [...formerVersions.slice(versionsBefore), file.untruncated ?? file.bytes];
     const right = Math.max(
       ...versions.map((each) => commonPrefixBytes(into.subarray(0, count), each.subarray(position))),

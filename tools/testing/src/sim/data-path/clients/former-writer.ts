@@ -106,9 +106,12 @@ class Forgery {
     const inspect = (): void => {
       const exists = replicasOn(machine).some((replica) => this.isIn(replica));
       if (exists && (!machine.isServing || machine.starts !== starts)) {
-        ledger.distrust(file);
+        ledger.distrust(file, Number.POSITIVE_INFINITY);
+        ledger.forget(file);
         return;
       }
+      // A reader's locations may still name a datanode whose replica has just been deleted.
+      ledger.distrust(file, scheduler.nowMs + POLL_MS);
       if (!exists) lastAbsentMs = scheduler.nowMs;
       if (scheduler.nowMs - lastAbsentMs > REMOVAL_MS && faults.isCalm())
         fail(new InvariantViolation('former writer', `${machine.host.name} keeps a forged replica of ${this.idText}`));
