@@ -82,6 +82,7 @@ export class TransferTestDatanode {
   readonly registry = new ShortCircuitRegistry(seededRandom(1));
   readonly settings = {
     readTimeoutMs: 60_000,
+    clientTimeoutMs: 60_000,
     writeTimeoutMs: 60_000,
     keepaliveMs: 60_000,
     maxConnections: 100,

@@ -21,6 +21,7 @@ export function transferSettings(config: Config) {
   return {
     /** A site file that is shared with clients may have a short timeout for them, which must not shorten the datanode's. */
     readTimeoutMs: Math.max(config.get(options.socketTimeoutMs), config.get(options.minSocketTimeoutMs)),
+    clientTimeoutMs: config.get(options.socketTimeoutMs),
     writeTimeoutMs: config.get(options.socketWriteTimeoutMs),
     keepaliveMs: config.get(options.socketKeepaliveMs),
     maxConnections: config.get(options.maximumTransfers),

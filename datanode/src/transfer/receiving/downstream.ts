@@ -1,4 +1,5 @@
 import { RingBuffer } from '@rfs/base/collections';
+import type { Timer } from '@rfs/base/env';
 import type { HistogramSeries } from '@rfs/base/metrics';
 import {
   BlockOpResponseProto,
@@ -75,13 +76,18 @@ export class DownstreamDatanode {
     awaitReply: boolean,
   ): Promise<{ downstream: DownstreamDatanode; reply: BlockOpResponseProto | undefined }> {
     const target = request.targets[0] as DatanodeInfoProto;
-    const { readTimeoutMs } = service.settings;
+    const { readTimeoutMs, clientTimeoutMs } = service.settings;
     const timeoutMs = pipelineTimeoutMs(service, request);
     const connecting = connectToPeer(service, target.id, request.header.baseHeader.token, timeoutMs);
     let unwatch!: () => void;
+    let deadline: Timer | undefined;
     const dropped = new Promise<never>((_, reject) => {
       const destroy = (): void => reject(new Error('the datanode is silent'));
       unwatch = service.successors.watch(request, { awaitedSinceMs: service.clock.monotonicMs(), destroy });
+      // No heartbeat ack can precede the response, and a client that times out blames the first datanode.
+      if (awaitReply && clientTimeoutMs < readTimeoutMs) {
+        deadline = service.clock.setTimer(clientTimeoutMs + TIMEOUT_EXTENSION_MS * request.targets.length, destroy);
+      }
     });
     try {
       const connection = await Promise.race([connecting, dropped]);
@@ -98,6 +104,7 @@ export class DownstreamDatanode {
       throw error;
     } finally {
       unwatch();
+      deadline?.cancel();
     }
   }
 

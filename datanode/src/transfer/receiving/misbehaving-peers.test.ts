@@ -125,3 +125,20 @@ test('a read with a block id that is out of range is refused', async (t) => {
   t.after(() => node.end());
   assert.equal((await readTestBlock(client, node.port, testBlock(2 ** 60), 0, 1)).status, Status.ERROR);
 });
+
+test('the response names a hung datanode before a client with a short timeout blames the first', async (t) => {
+  const node = await TransferTestDatanode.start();
+  node.settings.clientTimeoutMs = 1;
+  const { server, port } = await stalledServer();
+  const opening = TestBlockWriter.open(client, [node.info, { id: { ...node.info.id, xferPort: port } }], testBlock(1));
+  const [hung] = (await once(server, 'connection')) as [Socket];
+  t.after(async () => {
+    hung.destroy();
+    server.close();
+    await node.end();
+  });
+  const startMs = performance.now();
+  const { reply } = await opening;
+  assert.deepEqual([reply?.status, reply?.firstBadLink], [Status.ERROR, `127.0.0.1:${port}`]);
+  assert.ok(performance.now() - startMs < node.settings.readTimeoutMs);
+});

@@ -179,6 +179,19 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
     ],
     patches: [{ module: 'namenode/dist/clients/writes/blocks.js', right: 'deps.dropped.of(file.id)', wrong: '[]' }],
   },
+  'a client times out in the setup of a pipeline before its first datanode': {
+    needs: [
+      scenario('silent datanode'),
+      real((plan) => plan.silence === "pause a datanode's workers" && plan.socketTimeoutMs < plan.minDatanodeTimeoutMs),
+    ],
+    patches: [
+      {
+        module: 'datanode/dist/transfer/receiving/downstream.js',
+        right: 'clientTimeoutMs < readTimeoutMs',
+        wrong: 'false',
+      },
+    ],
+  },
   'an outage of the namenodes breaks a pipeline': {
     needs: [scenario('paused namenodes')],
     patches: [{ module: FINAL_CHECK, right: 'this.postponedMs < MAX_POSTPONED_MS', wrong: 'false' }],

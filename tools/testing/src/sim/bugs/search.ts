@@ -3,7 +3,7 @@ import type { SimReport } from '../options.js';
 type Violation = SimReport['violation'];
 
 /** So that a search ends even if no world has what a bug needs. */
-const MAX_DRAWN = 1_000_000;
+const MAX_DRAWN = 5_000_000;
 
 /** A planted bug, and how seeds are run with it. */
 export interface BugSearchTarget {
