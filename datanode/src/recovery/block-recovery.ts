@@ -31,7 +31,8 @@ export interface RecoveryPlan<T> {
  * - Of a torn replica, only the intact prefix counts. But if no replica has the bytes that the namenode has recorded, the
  *   damage is kept, so that readers get an error instead of a file that has become shorter.
  * @param truncateTo the new length if a client truncates the block. Some replicas may already have been cut by an earlier
- * attempt and others not. All of them take part. (HDFS can never recover such a block.)
+ * attempt and others not. All of them take part. (HDFS can never recover such a block.) The block was complete, so a
+ * replica that is being written does not: only a former writer can have begun it.
  * @param recordedBytes the block's length in the namespace
  */
 export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
@@ -41,7 +42,7 @@ export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
 ): RecoveryPlan<T> {
   const inState = (state: ReplicaRecoveryInfo['originalState']) =>
     candidates.filter(({ info }) => info.originalState === state);
-  const [written, left] = [inState('RBW'), inState('RWR')];
+  const [written, left] = [truncateTo === undefined ? inState('RBW') : [], inState('RWR')];
   // A pipeline finalizes a replica only when all have all bytes. So if it is shorter, a power loss has cut it.
   const isCut = ({ info: { generationStamp, lengthBytes } }: T): boolean =>
     written.some(({ info }) => info.generationStamp === generationStamp && info.lengthBytes > lengthBytes);

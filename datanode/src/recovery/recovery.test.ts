@@ -233,6 +233,8 @@ test('block recovery uses finalized replicas first, then RBW replicas, then RWR 
   assert.deepEqual(planRecovery([cut, same]), { participants: [same], lengthBytes: 10 });
   const tooShort = candidate('FINALIZED', 5);
   assert.deepEqual(planRecovery([finalized, cut, tooShort], 6), { participants: [finalized, cut], lengthBytes: 6 });
+  const forged = candidate('RBW', 12);
+  assert.deepEqual(planRecovery([forged, finalized], 6), { participants: [finalized], lengthBytes: 6 });
 });
 
 test('after a recovery that was interrupted at its end, the next one loses neither replicas nor data', () => {

@@ -36,7 +36,13 @@ export function checkRelease(
       block.state === 'open' && block === block.file.blocks.at(-1)
         ? expected.map(({ datanodeUuid }) => blocks.datanodes.get(datanodeUuid))
         : [];
-    if (pipeline.includes(leaving))
+    const isLeaving = ({ uuid }: DatanodeMachine): boolean => uuid === leaving.uuid;
+    const isLostThere = (): boolean =>
+      datanodes.some((machine) => isLeaving(machine) && machine.hasLosses) &&
+      !idsOf(block, STRIPE_BYTES)
+        .flatMap(replicasOf)
+        .some(({ machine }) => isLeaving(machine));
+    if (pipeline.includes(leaving) && !isLostThere())
       assertSpared(pipeline.filter((each) => each?.inService).length, isStriped ? SIM_EC_POLICY.dataUnits : 1);
     if (block.state !== 'complete') continue;
     const listed = blocks.inspect(block.id as BlockId)?.replicas.filter(({ good }) => good) ?? [];
