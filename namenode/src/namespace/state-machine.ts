@@ -245,7 +245,10 @@ export class StateMachine {
     const { store, keys } = this.tree;
     const client = this.retries.hashOf(clientId, 0);
     // Use the highest possible attempt number, so that failed attempts are ignored.
-    return this.retries.find(store, keys, client, clientId, 0, callId, kind, Number.POSITIVE_INFINITY);
+    const find = () => this.retries.find(store, keys, client, clientId, 0, callId, kind, Number.POSITIVE_INFINITY);
+    // The memory may still have the replies of a batch that was rolled back.
+    if (this.mustResume && find() !== undefined) this.resume();
+    return find();
   }
 
   get retryEntries(): number {

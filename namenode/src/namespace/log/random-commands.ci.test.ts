@@ -152,6 +152,27 @@ test('a cache miss at any read of a batch leaves no side effect, also in the ret
   assert.equal(other.machine.retryEntries, first.harness.machine.retryEntries);
 });
 
+test('a call does not count as executed while its batch is rolled back', () => {
+  const first = NamespaceHarness.made({ defectFound: throwDefect });
+  const clientId = new Uint8Array(16).fill(7);
+  const before = first.log.length;
+  for (const [callId, path] of ['/a', '/b'].entries())
+    first.run('root', CommandKind.MKDIRS, { path, mode: 0o755, createParent: true }, { clientId, callId });
+  const store = new MissingStore();
+  const { machine } = new NamespaceHarness({ defectFound: throwDefect }, store);
+  machine.applyBatch(first.log.slice(0, before), []);
+  let misses = 0;
+  for (; ; misses++) {
+    store.readsLeft = misses;
+    const outcome = machine.misses.orMiss(() => machine.applyBatch(first.log.slice(before), []));
+    store.readsLeft = Number.POSITIVE_INFINITY;
+    if (!(outcome instanceof RowMiss)) break;
+    assert.equal(machine.wasExecuted(clientId, 0), false);
+  }
+  assert.ok(misses > 1);
+  assert.equal(machine.wasExecuted(clientId, 0), true);
+});
+
 test('one large batch of random commands on large rows gives LMDB the same state as single entries', async (t) => {
   const first = NamespaceHarness.made({ defectFound: throwDefect });
   createTestFiles(first);
