@@ -42,9 +42,12 @@ export class ModelBlocks {
   addBlock(file: ModelInode | undefined, m: Message<typeof Kind.ADD_BLOCK>): string {
     if (file === undefined || file.holder !== m.clientName) return REFUSED_OUTCOME;
     const { last, before } = ends(file);
-    const isAfterFullBlock = last?.state === 'complete' && last.lengthBytes === file.blockSizeBytes;
-    if (!same(m.previous, last) && !(m.previous === undefined && isAfterFullBlock)) {
-      if (!same(m.previous, before) || last!.lengthBytes !== 0) return REFUSED_OUTCOME;
+    // After an append to a full block, the client names no previous one.
+    const follows = (block: ModelBlock | undefined): boolean =>
+      same(m.previous, block) ||
+      (m.previous === undefined && block?.state === 'complete' && block.lengthBytes === file.blockSizeBytes);
+    if (!follows(last)) {
+      if (!follows(before) || last!.lengthBytes !== 0) return REFUSED_OUTCOME;
       if (file.expected.length === 0) file.expected = m.targets;
       return `block ${last!.id}_${last!.stamp}`;
     }

@@ -74,7 +74,9 @@ export class ProgressChecker {
     const [beganMs, earlierOutageMs] = [this.observedMs, this.outageMs];
     const wasTroubled = (part: Parameters<ProgressChecker['recordTrouble']>[0]): boolean =>
       (this.troubledMs.get(part) ?? -1) >= beganMs;
-    const { replication, blocks, expected } = this.ledger.inodeOf(file);
+    const { replication, blocks, expected, holder } = this.ledger.inodeOf(file);
+    // The lease may have been taken before the response to the opening call has arrived.
+    const wasTaken = holder === undefined || blocks.at(-1)?.state === 'recovering';
     const [width, needed] = file.isStriped
       ? [requiredDatanodeCount(SIM_EC_POLICY), SIM_EC_POLICY.dataUnits]
       : [replication, 1];
@@ -94,10 +96,10 @@ export class ProgressChecker {
       hasSpared: (machine) => !wasTroubled(machine),
       protectsWriter: () => {
         this.observe();
-        if (file.leaseRequests > 0 || file.leaseRequestedMs >= beganMs) return false;
+        if (wasTaken || file.leaseRequests > 0 || file.leaseRequestedMs >= beganMs) return false;
         if (wasTroubled(client) || wasTroubled('safe mode') || this.outageMs - earlierOutageMs > TOLERATED_OUTAGE_MS)
           return false;
-        // With block tokens, an outage of the namenodes may cost a pipeline one datanode (former-writers.md).
+        // With block tokens, an outage of the namenodes may cost a pipeline one datanode (security.md).
         const lost = sick().length + lacking + Number(plan.hasBlockTokens && wasTroubled('namenodes'));
         return lost <= width - needed && datanodes.length - lost >= (replaces ? width : needed);
       },
