@@ -1,6 +1,7 @@
 import { basename } from 'node:path';
 import { crc32c } from '@rfs/base/checksum';
 import type { Random } from '@rfs/base/env';
+import { MOUNT_STAGING_PREFIX } from '@rfs/protocol/attributes';
 import { countNonEmptyDataBlocks, ecPolicyFromProto, spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import type { LocatedBlockProto } from '@rfs/protocol/messages';
 import { runRfs } from '../cluster/index.js';
@@ -12,6 +13,7 @@ import {
   pick,
   REPLICATION_FACTORS,
   SNAPSHOTTABLE_DIRECTORY_PATH,
+  WORKLOAD_DIRECTORIES,
   WORKLOAD_ROOT,
   WorkloadCheckError,
 } from './model.js';
@@ -28,6 +30,7 @@ export async function checkClusterAgainstModel(
   random: Random,
   protocols: readonly FileAccessAdapter[],
 ): Promise<void> {
+  await run.retrying(() => deleteAbandonedUploads(run));
   await run.eventually(() => placementProblem(run));
   for (const [path, bytes] of run.model.files) {
     const { name, read } = pick(random, protocols);
@@ -46,6 +49,18 @@ export async function checkClusterAgainstModel(
     return code === 0 && !/Under replicated|Missing|CORRUPT/.test(findings) ? undefined : `fsck says: ${out}`;
   });
   run.note('files checked', `${run.model.files.size}`);
+}
+
+/** A WebHDFS upload whose datanode dies leaves its staged file for the user to delete (docs/recover/troubleshooting.md). */
+async function deleteAbandonedUploads(run: MixedWorkloadContext): Promise<void> {
+  if (!run.counts.has('write by WebHDFS failed')) return;
+  for (const directory of WORKLOAD_DIRECTORIES) {
+    for await (const { path } of run.dfs.list(directory)) {
+      if (!basename(path).startsWith(MOUNT_STAGING_PREFIX)) continue;
+      await run.dfs.delete(path, false);
+      run.note('abandoned upload deleted', path);
+    }
+  }
 }
 
 /** Deletes everything, and waits until no replica is left on any disk or in any cache. */
