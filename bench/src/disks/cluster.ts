@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { findFreePort } from '@rfs/base/network';
-import { type BenchmarkedSystemName, hadoopClassPath, rfsCommand, sleep } from '../peers/index.js';
+import { APACHE_MODES, type BenchmarkedSystemName, hadoopClassPath, rfsCommand, sleep } from '../peers/index.js';
 import { writeNameDirectory } from '../scale/index.js';
 import type { EmulatedDisk } from './emulated-disk.js';
 import { ChildRequestFailed, hasExited, type Testbed, waitForExit } from './testbed.js';
@@ -18,7 +18,6 @@ export const APACHE_MAIN_CLASSES = {
 export type HadoopSettings = Readonly<Record<string, string | number | boolean>>;
 
 const COMMON: HadoopSettings = {
-  'dfs.replication': 1,
   'dfs.namenode.safemode.extension': 0,
   'dfs.namenode.safemode.threshold-pct': 0,
   'dfs.namenode.datanode.registration.ip-hostname-check': false,
@@ -38,7 +37,7 @@ export interface DiskLoadResult {
   readonly maxMs: number;
 }
 
-/** A namenode on the machine's own disk, one datanode on modelled disks, and Hadoop's client. */
+/** A namenode on the machine's own disk, datanodes on modelled disks, and Hadoop's client. */
 export class DiskBenchCluster {
   /** Runs a request of bench/java/DiskLoad.java. */
   readonly load: (request: string) => Promise<DiskLoadResult>;
@@ -46,9 +45,19 @@ export class DiskBenchCluster {
   private readonly peer: BenchmarkedSystemName;
   private readonly settings: HadoopSettings;
   private readonly jars: string;
-  private readonly daemons = new Map<keyof typeof APACHE_MAIN_CLASSES, ChildProcess>();
+  /** The directories and addresses of each datanode. */
+  private readonly datanodes: readonly HadoopSettings[];
+  /** By the names of their logs. */
+  private readonly daemons = new Map<string, ChildProcess>();
 
-  private constructor(testbed: Testbed, peer: BenchmarkedSystemName, settings: HadoopSettings, jars: string) {
+  private constructor(
+    testbed: Testbed,
+    peer: BenchmarkedSystemName,
+    settings: HadoopSettings,
+    datanodes: readonly HadoopSettings[],
+    jars: string,
+  ) {
+    this.datanodes = datanodes;
     this.testbed = testbed;
     this.peer = peer;
     this.settings = settings;
@@ -58,37 +67,45 @@ export class DiskBenchCluster {
 
   /**
    * Starts the namenode and the client.
+   * @param disks those of each datanode. Each block has a replica on every datanode
    * @param files the namespace begins with this many files of bench/src/scale, each with one block
    */
   static async start(
     testbed: Testbed,
     peer: BenchmarkedSystemName,
-    disks: readonly EmulatedDisk[],
+    disks: readonly (readonly EmulatedDisk[])[],
     files = 0,
   ): Promise<DiskBenchCluster> {
     const address = async (): Promise<string> => `127.0.0.1:${await findFreePort()}`;
     const nameDirectory = join(testbed.directory, 'name');
     const settings = {
       ...COMMON,
+      ...APACHE_MODES.get(peer.name),
       'fs.defaultFS': `hdfs://${await address()}`,
       'hadoop.tmp.dir': testbed.subdirectory('tmp'),
       'dfs.namenode.name.dir': `file://${nameDirectory}`,
       'dfs.namenode.http-address': await address(),
-      'dfs.datanode.data.dir': disks.map(({ mountPoint }) => join(mountPoint, 'data')).join(),
-      'dfs.datanode.address': await address(),
-      'dfs.datanode.http.address': await address(),
-      'dfs.datanode.ipc.address': await address(),
+      'dfs.replication': disks.length,
     };
+    const datanodes: HadoopSettings[] = [];
+    for (const own of disks) {
+      datanodes.push({
+        'dfs.datanode.data.dir': own.map(({ mountPoint }) => join(mountPoint, 'data')).join(),
+        'dfs.datanode.address': await address(),
+        'dfs.datanode.http.address': await address(),
+        'dfs.datanode.ipc.address': await address(),
+      });
+    }
     const conf = writeConfiguration(testbed, settings);
-    const cluster = new DiskBenchCluster(testbed, peer, settings, await hadoopClassPath(conf));
+    const cluster = new DiskBenchCluster(testbed, peer, settings, datanodes, await hadoopClassPath(conf));
     if (files > 0) await writeNameDirectory(nameDirectory, files);
     else if (cluster.isApache) await cluster.runApache(APACHE_MAIN_CLASSES.namenode, '-format', '-nonInteractive');
-    await cluster.startDaemon('namenode', files > 0 && !cluster.isApache ? ['--adopt'] : []);
+    await cluster.startDaemon('namenode', 'namenode', conf, files > 0 && !cluster.isApache ? ['--adopt'] : []);
     return cluster;
   }
 
   get isApache(): boolean {
-    return this.peer.name === 'apache';
+    return APACHE_MODES.has(this.peer.name);
   }
 
   /** hdfs://HOST:PORT */
@@ -96,10 +113,13 @@ export class DiskBenchCluster {
     return String(this.settings['fs.defaultFS']);
   }
 
-  /** Starts the datanode with additional settings, and waits until the request `probe` succeeds. */
-  async startDatanode(settings: HadoopSettings, probe = 'write name=/probe length=1000 count=1'): Promise<void> {
-    writeConfiguration(this.testbed, { ...this.settings, ...settings });
-    const { pid } = await this.startDaemon('datanode', []);
+  /** Starts the datanodes with additional settings, and waits until the request `probe` succeeds. */
+  async startDatanodes(settings: HadoopSettings, probe = 'write name=/probe length=1000 count=1'): Promise<void> {
+    const started: ChildProcess[] = [];
+    for (const [at, own] of this.datanodes.entries()) {
+      const conf = writeConfiguration(this.testbed, { ...this.settings, ...own, ...settings }, `conf${at}`);
+      started.push(await this.startDaemon('datanode', `datanode${at}`, conf, []));
+    }
     for (const deadlineMs = performance.now() + START_TIMEOUT_MS; ; await sleep(POLL_MS)) {
       for (const [name, daemon] of this.daemons) if (hasExited(daemon)) throw this.testbed.exitError(name);
       try {
@@ -109,45 +129,54 @@ export class DiskBenchCluster {
         if (!(error instanceof ChildRequestFailed) || performance.now() > deadlineMs) throw error;
       }
     }
-    if (this.isApache && !readFileSync(`/proc/${pid}/maps`, 'utf8').includes('libhadoop.so')) {
+    if (this.isApache && !readFileSync(`/proc/${started[0]!.pid}/maps`, 'utf8').includes('libhadoop.so')) {
       throw new Error('Apache runs without libhadoop.so');
     }
   }
 
-  async killDatanode(): Promise<void> {
-    const datanode = this.daemons.get('datanode');
-    datanode?.kill('SIGKILL');
-    if (datanode !== undefined) await waitForExit(datanode);
+  async killDatanodes(): Promise<void> {
+    for (const [name, daemon] of this.daemons) {
+      if (name === 'namenode') continue;
+      daemon.kill('SIGKILL');
+      await waitForExit(daemon);
+    }
   }
 
-  /** Stops the datanode in the way that makes its next start fastest. Apache saves no replica map on SIGTERM. */
-  async stopDatanode(): Promise<void> {
-    const datanode = this.daemons.get('datanode')!;
-    const ipc = String(this.settings['dfs.datanode.ipc.address']);
-    if (this.isApache)
-      await this.runApache('org.apache.hadoop.hdfs.tools.DFSAdmin', '-shutdownDatanode', ipc, 'upgrade');
-    else datanode.kill('SIGTERM');
-    await waitForExit(datanode);
-    if (datanode.exitCode !== 0) throw this.testbed.exitError('datanode');
+  /** Stops the datanodes in the way that makes their next start fastest. Apache saves no replica map on SIGTERM. */
+  async stopDatanodes(): Promise<void> {
+    for (const [at, own] of this.datanodes.entries()) {
+      const datanode = this.daemons.get(`datanode${at}`)!;
+      const ipc = String(own['dfs.datanode.ipc.address']);
+      if (this.isApache)
+        await this.runApache('org.apache.hadoop.hdfs.tools.DFSAdmin', '-shutdownDatanode', ipc, 'upgrade');
+      else datanode.kill('SIGTERM');
+      await waitForExit(datanode);
+      if (datanode.exitCode !== 0) throw this.testbed.exitError(`datanode${at}`);
+    }
   }
 
-  private async startDaemon(name: keyof typeof APACHE_MAIN_CLASSES, args: readonly string[]): Promise<ChildProcess> {
+  private async startDaemon(
+    kind: keyof typeof APACHE_MAIN_CLASSES,
+    name: string,
+    conf: string,
+    args: readonly string[],
+  ): Promise<ChildProcess> {
     const command = this.isApache
-      ? [...this.java(), APACHE_MAIN_CLASSES[name]]
-      : [...(await rfsCommand(this.peer)), name, '--conf', this.testbed.subdirectory('conf')];
+      ? [...this.java(await hadoopClassPath(conf)), APACHE_MAIN_CLASSES[kind]]
+      : [...(await rfsCommand(this.peer)), kind, '--conf', conf];
     const daemon = this.testbed.start(name, [...command, ...args]);
     this.daemons.set(name, daemon);
     return daemon;
   }
 
   private async runApache(...args: string[]): Promise<void> {
-    const tool = this.testbed.start('tool', [...this.java(), '-XX:TieredStopAtLevel=1', ...args]);
+    const tool = this.testbed.start('tool', [...this.java(this.jars), '-XX:TieredStopAtLevel=1', ...args]);
     await waitForExit(tool);
     if (tool.exitCode !== 0) throw this.testbed.exitError('tool');
   }
 
-  private java(): string[] {
-    return ['java', '-Xmx1500m', '-cp', this.jars];
+  private java(jars: string): string[] {
+    return ['java', '-Xmx1500m', '-cp', jars];
   }
 }
 

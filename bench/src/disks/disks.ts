@@ -3,7 +3,7 @@ import { oneOf, option, parseOptions } from '../options/index.js';
 import { parseSystemName } from '../peers/index.js';
 import { Comparison, formatFigure, isDuration, median } from '../report/index.js';
 import type { HadoopSettings } from './cluster.js';
-import { type DiskSpeed, HARD_DISK_SPEED } from './emulated-disk.js';
+import { DISK_SPEEDS, prepareForEmulatedDisks } from './emulated-disk.js';
 import { measureDatanodeRestart, measureFourDisks, measureOneDisk } from './scenarios.js';
 import { Testbed } from './testbed.js';
 import { DISK_WORKLOADS, type DiskBenchPlan, type DiskWorkloadName } from './workloads.js';
@@ -23,11 +23,6 @@ const options = parseOptions({
   replicas: option.number(200_000),
   define: option.settings(),
 });
-const DISKS = {
-  hdd: HARD_DISK_SPEED,
-  // The baseline of Amazon's gp3.
-  cloud: { iops: 3000, megabytesPerSecond: 125, kind: 'cloud' },
-} satisfies Record<string, DiskSpeed>;
 
 /** The rounds of one row with one set of settings. */
 interface Measurement {
@@ -38,14 +33,12 @@ interface Measurement {
 }
 
 const { peers, rows } = options;
-const disk = DISKS[options.disk];
+const disk = DISK_SPEEDS[options.disk];
 const fileSystem = {
   type: options.fs,
   readaheadKb: options['readahead-kb'],
 };
-if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
-// Only a regular exit removes the testbed.
-for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
+prepareForEmulatedDisks();
 
 const measurements = new Map<string, Measurement>();
 for (const scene of [measureOneDisk, measureDatanodeRestart, measureFourDisks]) {

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
+import process from 'node:process';
 import { sleep } from '../peers/index.js';
 import type { Testbed } from './testbed.js';
 
@@ -21,6 +22,12 @@ export interface DiskSpeed {
 
 /** A third of a real hard disk's speed, so that the processor is not the limit. */
 export const HARD_DISK_SPEED: DiskSpeed = { iops: 50, megabytesPerSecond: 50, kind: 'hdd' };
+/** The values of the option `--disk`. */
+export const DISK_SPEEDS = {
+  hdd: HARD_DISK_SPEED,
+  // The baseline of Amazon's gp3.
+  cloud: { iops: 3000, megabytesPerSecond: 125, kind: 'cloud' },
+} satisfies Record<string, DiskSpeed>;
 export const UNLIMITED_DISK_SPEED: DiskSpeed = { iops: 0, megabytesPerSecond: 0, kind: 'hdd' };
 
 /** The seconds that a disk needs at least for `bytes` in this many separate ranges. */
@@ -62,6 +69,12 @@ export function formatDiskCost(work: Work, megabytes: number): string {
   const perMegabyte = (total: number): string => (total / megabytes).toFixed(2);
   const transferred = perMegabyte((work.readBytes + work.writtenBytes) / 1e6);
   return `${formatDiskActivity(work)}; per MB of payload: ${perMegabyte(work.seeks)} seeks, ${transferred} MB`;
+}
+
+/** Throws without root. Makes signals end the process with a regular exit, which removes its testbeds. */
+export function prepareForEmulatedDisks(): void {
+  if (process.getuid?.() !== 0) throw new Error('the disk model needs root, for FUSE and loop devices');
+  for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(1));
 }
 
 const run = (program: string, ...args: string[]): string => execFileSync(program, args, { encoding: 'utf8' }).trim();
@@ -122,12 +135,17 @@ export class EmulatedDisk {
     await sleep(MODEL_POLL_MS);
   }
 
-  /** Removes the delays, writes everything back, and evicts all replicas from the page cache. Their inodes stay cached. */
-  async evictReplicas(): Promise<void> {
+  /** Removes the delays, and writes everything back. */
+  async settle(): Promise<void> {
     await this.setSpeed(UNLIMITED_DISK_SPEED);
     // Unlike a sync, this also empties the journal.
     run('fsfreeze', '--freeze', this.mountPoint);
     run('fsfreeze', '--unfreeze', this.mountPoint);
+  }
+
+  /** Settles the disk, and evicts all replicas from the page cache. Their inodes stay cached. */
+  async evictReplicas(): Promise<void> {
+    await this.settle();
     const forEachFile = (...action: string[]): string =>
       run('find', this.mountPoint, '-name', 'blk_*', '-exec', ...action);
     // Pages stay while they are being read ahead, or wait in a socket.

@@ -8,6 +8,7 @@ import type { Testbed } from './testbed.js';
 import {
   COLUMN_BYTES,
   COLUMNS,
+  DIRTY_LIMIT_BYTES,
   type DiskBenchPlan,
   FILE_LENGTH,
   FILES,
@@ -17,7 +18,6 @@ import {
 } from './workloads.js';
 
 const PARQUET_QUERY = resolve(import.meta.dirname, '../../python/parquet_query.py');
-const DIRTY_LIMIT_BYTES = 128 * MIB;
 const LARGE_FILES = `name=/large/ files=${FILES} length=${FILE_LENGTH}`;
 
 /** Measures the rows that need one disk with large files. */
@@ -29,7 +29,7 @@ export async function measureOneDisk(
   const runs = plan.runsOf(['hflush', 'pread', 'parquet', 'sequential', 'hsync', 'spark']);
   if (runs.length === 0) return;
   const disk = new EmulatedDisk(testbed, 'disk', plan.fileSystem, DIRTY_LIMIT_BYTES);
-  const cluster = await DiskBenchCluster.start(testbed, peer, [disk]);
+  const cluster = await DiskBenchCluster.start(testbed, peer, [[disk]]);
   const { load } = cluster;
   const { seconds } = plan;
   const readers = `read ${LARGE_FILES} threads=8 + pread ${LARGE_FILES} size=65536 threads=16`;
@@ -45,8 +45,8 @@ export async function measureOneDisk(
     spark: () => query!(),
   };
   for (const [index, { settings, rows }] of runs.entries()) {
-    await cluster.killDatanode();
-    await cluster.startDatanode(settings);
+    await cluster.killDatanodes();
+    await cluster.startDatanodes(settings);
     if (index === 0) await load(`write ${LARGE_FILES} count=${FILES}`);
     if (rows.includes('spark')) query ??= await prepareSpark(testbed, cluster);
     // The warm-up of the compilers.
@@ -85,14 +85,14 @@ export async function measureDatanodeRestart(
   const [run] = plan.runsOf(['restart']);
   if (run === undefined) return;
   const disk = new EmulatedDisk(testbed, 'disk', plan.fileSystem, DIRTY_LIMIT_BYTES);
-  const cluster = await DiskBenchCluster.start(testbed, peer, [disk], plan.replicas);
-  await cluster.startDatanode(run.settings, 'write name=/file length=1000 count=1');
-  await cluster.killDatanode();
+  const cluster = await DiskBenchCluster.start(testbed, peer, [[disk]], plan.replicas);
+  await cluster.startDatanodes(run.settings, 'write name=/file length=1000 count=1');
+  await cluster.killDatanodes();
   createSparseReplicas(join(disk.mountPoint, 'data/current'), plan.replicas);
-  const serve = () => cluster.startDatanode(run.settings, 'read name=/file count=1');
+  const serve = () => cluster.startDatanodes(run.settings, 'read name=/file count=1');
   await serve();
   for (let round = 0; round < plan.rounds; round++) {
-    await cluster.stopDatanode();
+    await cluster.stopDatanodes();
     disk.remount();
     // At the reduced speed of the other rows, a scan would take minutes.
     await disk.setSpeed(plan.disk.kind === 'hdd' ? { iops: 150, megabytesPerSecond: 150, kind: 'hdd' } : plan.disk);
@@ -132,12 +132,12 @@ export async function measureFourDisks(
   const runs = plan.runsOf(['equal', 'slow']);
   if (runs.length === 0) return;
   const disks = [1, 2, 3, 4].map((number) => new EmulatedDisk(testbed, `disk${number}`, plan.fileSystem, 8 * MIB));
-  const cluster = await DiskBenchCluster.start(testbed, peer, disks);
+  const cluster = await DiskBenchCluster.start(testbed, peer, [disks]);
   // Each round has a new datanode process, which does not know the slow disk yet.
   for (const [round, { settings, rows }] of repeated(runs, plan.rounds).entries()) {
     for (const disk of disks) await disk.setSpeed(UNLIMITED_DISK_SPEED);
-    await cluster.killDatanode();
-    await cluster.startDatanode(settings);
+    await cluster.killDatanodes();
+    await cluster.startDatanodes(settings);
     // The warm-up of the compilers. It also creates the directory for the replicas on each disk.
     await cluster.load(`write name=/${round}/warm-up/ length=${8 * MIB} threads=4 count=8`);
     for (const row of rows) {

@@ -2,6 +2,8 @@ import type { HadoopSettings } from './cluster.js';
 import { type DiskSpeed, type LocalFileSystemOptions, minDiskServiceSeconds } from './emulated-disk.js';
 
 export const MIB = 1024 * 1024;
+/** Writers wait when a disk has this many dirty bytes. */
+export const DIRTY_LIMIT_BYTES = 128 * MIB;
 /** The size of the files that are read, and their number. */
 export const [FILE_LENGTH, FILES] = [64 * MIB, 8];
 /** The size of a column chunk, and the number of columns in a file. */

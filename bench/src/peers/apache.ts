@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import type { BenchmarkedSystem, BenchmarkedSystemOptions } from './peer.js';
+import { APACHE_MODES, type BenchmarkedSystem, type BenchmarkedSystemOptions } from './peer.js';
 import { runProgram, waitForPort } from './processes.js';
 
 /** The scripts that fetch and start Apache Hadoop. */
@@ -9,9 +9,11 @@ const COMPAT = resolve(import.meta.dirname, '../../../tools/testing/compat');
 const START_MS = 240_000;
 
 /** Starts a real Apache HDFS with its native library, as production clusters run it. Needs Java 17 and Maven. */
-export async function startApache(options: BenchmarkedSystemOptions): Promise<BenchmarkedSystem> {
+export async function startApache(options: BenchmarkedSystemOptions, mode = 'apache'): Promise<BenchmarkedSystem> {
   const script = join(COMPAT, 'apache.sh');
-  const properties = Object.entries(options.properties).map(([name, value]) => `${name}=${value}`);
+  const properties = Object.entries({ ...APACHE_MODES.get(mode), ...options.properties }).map(
+    ([name, value]) => `${name}=${value}`,
+  );
   const { directory, cores } = options;
   const pinned = [
     '-c',
@@ -40,7 +42,7 @@ export async function startApache(options: BenchmarkedSystemOptions): Promise<Be
       throw new Error('Apache runs without libhadoop.so');
   }
   return {
-    name: 'apache',
+    name: mode,
     rpc,
     http,
     namenodePid: namenodePid as number,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startApache } from './apache.js';
 import { startApacheQuorum } from './apache-namenodes.js';
-import { type BenchmarkedSystem, parseSystemName, SERVER_CORE } from './peer.js';
+import { APACHE_MODES, type BenchmarkedSystem, parseSystemName, SERVER_CORE } from './peer.js';
 import type { QuorumCluster } from './quorum.js';
 import { startRfs } from './rfs.js';
 import { startRfsQuorum } from './rfs-quorum.js';
@@ -15,7 +15,7 @@ export { preparePageCacheMemory } from './memory.js';
 export { readMetrics } from './metrics.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { BenchmarkedSystem, BenchmarkedSystemName } from './peer.js';
-export { parseSystemName, SERVER_AND_LOAD_CORES, SERVER_CORE } from './peer.js';
+export { APACHE_MODES, parseSystemName, SERVER_AND_LOAD_CORES, SERVER_CORE } from './peer.js';
 export { startPostgres } from './postgres.js';
 export {
   anonymousMemoryMb,
@@ -81,7 +81,7 @@ export function withAllSystemsRunning<T>(
         mkdirSync(directory);
         const options = { directory, datanodes, properties, cores };
         if (choice.isSecured) peers.push(await startSecureCluster(options, one.name));
-        else peers.push(await (one.name === 'apache' ? startApache(options) : startRfs(options, one)));
+        else peers.push(await (APACHE_MODES.has(one.name) ? startApache(options, one.name) : startRfs(options, one)));
       }
       return await measure(peers);
     } finally {

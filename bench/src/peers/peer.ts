@@ -26,8 +26,8 @@ export interface BenchmarkedSystemOptions {
 }
 
 /**
- * What `--peers` names: `apache`, `rfs`, `rfs@MAJOR` for rfs on another version of Node.js, or `NAME=DIRECTORY` for a built
- * checkout of another version of rfs.
+ * What `--peers` names: `apache`, `apache-sync` for Apache with durable files, `rfs`, `rfs@MAJOR` for rfs on another version of
+ * Node.js, or `NAME=DIRECTORY` for a built checkout of another version of rfs.
  */
 export interface BenchmarkedSystemName {
   readonly name: string;
@@ -37,11 +37,17 @@ export interface BenchmarkedSystemName {
   readonly nodeVersion?: string | undefined;
 }
 
+/** The settings that each of Apache's names stands for. */
+export const APACHE_MODES: ReadonlyMap<string, Readonly<Record<string, string>>> = new Map([
+  ['apache', {}],
+  ['apache-sync', { 'dfs.datanode.synconclose': 'true' }],
+]);
+
 export function parseSystemName(text: string): BenchmarkedSystemName {
   const [name = '', checkout] = text.split('=');
   const nodeVersion = /^rfs@(\d+)$/.exec(name)?.[1];
-  if (checkout === undefined && nodeVersion === undefined && name !== 'apache' && name !== 'rfs') {
-    throw new Error(`--peers: ${text} is not apache, rfs, rfs@MAJOR or NAME=DIRECTORY`);
+  if (checkout === undefined && nodeVersion === undefined && !APACHE_MODES.has(name) && name !== 'rfs') {
+    throw new Error(`--peers: ${text} is not apache, apache-sync, rfs, rfs@MAJOR or NAME=DIRECTORY`);
   }
   return { name, checkout, nodeVersion };
 }
