@@ -123,7 +123,7 @@ export interface BlockPoolActor {
  * of the nameservice that owns it. Commands are accepted only from the active namenode of each nameservice.
  */
 export class BlockPoolService
-  implements Omit<ReplicaChangeListener, 'volumeFailed' | 'fileSkipped' | 'assertionFailed'>
+  implements Omit<ReplicaChangeListener, 'volumeFailed' | 'fileSkipped' | 'checkpointFailed' | 'assertionFailed'>
 {
   readonly owners = new ReplicaNameserviceTracker((id) => (this.opened?.view(id) ?? null) !== null);
   private readonly options: BlockPoolServiceOptions;

@@ -79,7 +79,9 @@ export class ReportingFixture {
           clock: this.clock,
           choice: new RoundRobinPolicy(),
           runJob: createLocalJobRunner(realFileSystem),
+          writeAheadLog: { random: seededRandom(1), segmentBytes: 1 << 20 },
           events: {
+            checkpointFailed: (_, error) => this.fatal.push(error),
             receiving: (replica) => this.service.receiving(replica),
             received: (...event) => this.service.received(...event),
             digestComputed: (...event) => this.service.digestComputed(...event),

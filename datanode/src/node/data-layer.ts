@@ -282,6 +282,7 @@ export class DataLayer {
       scan: scanSettings(config),
       reconstruction: reconstructionSettings(config),
       rewriteBytesPerSecond: config.get(options.rewriteBandwidth),
+      logSegmentBytes: config.get(options.logSegmentBytes),
       trashIntervalMs: config.get(options.trashIntervalMs),
       recover: createBlockRecoveryHandler({ datanodeUuid, remote, log, isSilent }),
       fatal: env.fatal,

@@ -81,6 +81,7 @@ export { type SlowDisk, SlowDiskDetector, slowDiskSettings } from './volumes/slo
 export { type NamespaceIdentity, StorageDirectories } from './volumes/storage-directories.js';
 export type { StorageType, Volume, VolumeLocation } from './volumes/volume.js';
 export { AvailableSpacePolicy, RoundRobinPolicy, type VolumeChoosingPolicy } from './volumes/volume-choice.js';
+export { decodeLogSegment, type LogRecord } from './write-ahead-log/format.js';
 export {
   openReplicaForAppend,
   recoverAppend,

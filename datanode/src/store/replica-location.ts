@@ -93,7 +93,7 @@ export async function locateReplica(
   const replica = store.openReplica(block.blockId);
   if (replica !== undefined) await waitForBytes(store, replica, untilBytes);
   return settled
-    ? store.serialized(block.blockId, () => locateNow(store, block, untilBytes))
+    ? store.whileUnchanged(block.blockId, () => locateNow(store, block, untilBytes))
     : locateNow(store, block, untilBytes);
 }
 

@@ -1,4 +1,5 @@
 import { AssertionFailure, assert } from '@rfs/base/assert';
+import { catchFileNotFound } from '@rfs/base/disk';
 import { type Clock, PeriodicTask } from '@rfs/base/env';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
 import { refusalError } from '@rfs/protocol/exceptions';
@@ -19,6 +20,8 @@ import { replicaPaths, type UnfinalizedReplica } from './unfinalized-replica.js'
 import type { StorageType, Volume } from './volumes/volume.js';
 import { VolumeChecker } from './volumes/volume-check.js';
 import { chooseVolume, type VolumeChoosingPolicy } from './volumes/volume-choice.js';
+import { WriteAheadLog, type WriteAheadLogOptions } from './write-ahead-log/log.js';
+import { syncReplica } from './writing/fsync.js';
 
 /** How often a waiting operation checks whether its disk has stalled. */
 const STALL_CHECK_MS = 500;
@@ -39,6 +42,8 @@ export interface ReplicaChangeListener {
   reportAgain(view: ReplicaView): void;
   /** A file or directory could not be used and was left unchanged. Its volume remains in use. */
   fileSkipped(path: string, error: Error): void;
+  /** A volume's write-ahead log could not be emptied. When it is full, each small replica is synced by itself. */
+  checkpointFailed(volume: Volume, error: Error): void;
   /** An operation on a block has met a bug of this program, and has failed. Other operations continue. */
   assertionFailed(blockId: BlockId, error: Error): void;
   /**
@@ -61,6 +66,15 @@ export interface ReplicaStoreOptions {
   readonly events: ReplicaChangeListener;
   /** Runs a job on the content of a replica in a worker. */
   readonly runJob: ReplicaJobRunner;
+  readonly writeAheadLog: Pick<WriteAheadLogOptions, 'random' | 'segmentBytes'>;
+}
+
+/** How an operation takes the lock of a block. */
+interface LockOptions {
+  /** The generation stamp of a replica that the operation removes for good. That replica need not stay durable. */
+  readonly deletes?: GenerationStamp | undefined;
+  /** Makes `withoutWriter` also stop the writer of a copy of the block. */
+  readonly copyToo?: boolean;
 }
 
 /** The replicas of one block pool on all volumes (FsDatasetImpl): finalized ones in typed arrays, others as objects. */
@@ -83,6 +97,7 @@ export class ReplicaStore {
   readonly checks: VolumeChecker;
   readonly catalogs: DigestCatalogWriter;
   private readonly choice: VolumeChoosingPolicy;
+  private readonly logOptions: ReplicaStoreOptions['writeAheadLog'];
   private readonly finalized = new ReplicaMap();
   private readonly open = new UnfinalizedReplicas();
   private readonly tables = { finalized: this.finalized, open: this.open };
@@ -95,6 +110,7 @@ export class ReplicaStore {
     this.openedMs = options.clock.nowMs();
     this.poolId = options.poolId;
     this.choice = options.choice;
+    this.logOptions = options.writeAheadLog;
     this.events = options.events;
     this.runJob = options.runJob;
     this.checks = new VolumeChecker(options.files, options.clock, (volume, error) => this.failVolume(volume, error));
@@ -209,9 +225,30 @@ export class ReplicaStore {
     return this.open.has(replica);
   }
 
-  /** Runs `action` with the lock of the block. So the operations that change a replica run one after another. */
-  serialized<T>(blockId: BlockId, action: (locked: LockedBlock) => Promise<T>): Promise<T> {
+  /** The write-ahead log of a volume. */
+  logOf(volume: Volume): WriteAheadLog {
+    const { files, clock, events } = this;
+    const failed = (error: Error): void => {
+      events.checkpointFailed(volume, error);
+      this.diskError(volume, error);
+    };
+    volume.log ??= new WriteAheadLog(volume, { ...this.logOptions, files, clock, failed });
+    return volume.log;
+  }
+
+  /** Runs `read` while no operation changes the replica of the block. */
+  whileUnchanged<T>(blockId: BlockId, read: () => Promise<T>): Promise<T> {
+    return this.locks.run(blockId, read);
+  }
+
+  /**
+   * Runs `action` with the lock of the block. So the operations that change a replica run one after another. A record of the
+   * replica in a write-ahead log is cancelled first, so that no replay undoes the change. Throws the disk's error if that fails.
+   */
+  serialized<T>(blockId: BlockId, action: (locked: LockedBlock) => Promise<T>, options?: LockOptions): Promise<T> {
     return this.locks.run(blockId, async () => {
+      const logged = this.volumes.find(({ log, failure }) => failure === null && log?.has(blockId));
+      if (logged !== undefined) await this.takeOutOfLog(logged, blockId, options?.deletes);
       const locked = new LockedBlockOf(this, this.tables, blockId);
       try {
         return await action(locked);
@@ -232,15 +269,17 @@ export class ReplicaStore {
     locked.expire();
   }
 
-  /**
-   * Stops the writer of the replica, then runs `action` with the lock of the block (MustStopExistingWriter).
-   * @param copyToo also stops the writer of a copy of the block
-   */
-  async withoutWriter<T>(blockId: BlockId, action: (locked: LockedBlock) => Promise<T>, copyToo = false): Promise<T> {
+  /** Stops the writer of the replica, then runs `action` with the lock of the block (MustStopExistingWriter). */
+  async withoutWriter<T>(
+    blockId: BlockId,
+    action: (locked: LockedBlock) => Promise<T>,
+    options: LockOptions = {},
+  ): Promise<T> {
+    const { copyToo = false } = options;
+    const unlessWritten = async (locked: LockedBlock) =>
+      this.open.isWritten(blockId, copyToo) ? null : { value: await action(locked) };
     for (;;) {
-      const done = await this.serialized(blockId, async (locked) =>
-        this.open.isWritten(blockId, copyToo) ? null : { value: await action(locked) },
-      );
+      const done = await this.serialized(blockId, unlessWritten, options);
       if (done !== null) return done.value;
       await this.open.stopWriters(blockId, copyToo);
     }
@@ -349,6 +388,24 @@ export class ReplicaStore {
   async close(): Promise<void> {
     await this.stop();
     await Promise.all(this.volumes.map((volume) => volume.unlock()));
+  }
+
+  private async takeOutOfLog(volume: Volume, blockId: BlockId, deletes: GenerationStamp | undefined): Promise<void> {
+    const view = this.view(blockId);
+    try {
+      if (view?.state === 'FINALIZED' && (view.generationStamp !== deletes || volume.keepsDeleted)) {
+        const paths = this.pathsAt(volume, blockId, view.generationStamp);
+        // Files that were removed behind the datanode's back are found by the operation or the directory scanner.
+        await catchFileNotFound(
+          Promise.all([syncReplica(this.files, paths), volume.syncFinalized(blockId)]),
+          undefined,
+        );
+      }
+      await volume.log!.cancel(blockId);
+    } catch (error) {
+      this.diskError(volume, error as Error);
+      throw error;
+    }
   }
 
   private forgetVolume(volume: Volume): void {

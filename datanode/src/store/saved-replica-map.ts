@@ -39,16 +39,22 @@ function pathOf({ directories }: Volume): string {
 }
 
 /**
- * Syncs the working volumes, and saves a map on each. Call it after `ReplicaStore.stop`, while the volumes are locked.
+ * Syncs the working volumes, removes their write-ahead logs, and saves a map on each. Call it after `ReplicaStore.stop`, while the volumes are locked.
  * Throws if a map cannot be saved, or would not be complete. The next start then scans all volumes.
  * @param signal aborts the work between two disk calls
  */
 export async function saveReplicaMaps(store: ReplicaStore, signal: AbortSignal): Promise<void> {
   const { files, changeCount } = store;
   const volumes = store.volumes.filter(({ failure }) => failure === null);
+  await Promise.all(
+    volumes.map(async ({ directory, log }) => {
+      await log?.close();
+      await files.syncFileSystem(directory, signal);
+      await log?.remove();
+    }),
+  );
   const incomplete = volumes.find(({ hasSkippedReplicas }) => hasSkippedReplicas);
   if (incomplete !== undefined) throw new Error(`${incomplete.directory} has replicas that could not be loaded`);
-  await Promise.all(volumes.map(({ directory }) => files.syncFileSystem(directory, signal)));
   const stoppedAtMs = Math.round(store.clock.nowMs());
   const writers = new Map<number, MapWriter>();
   const forAll = async (step: (volume: Volume) => Promise<void>): Promise<void> => {

@@ -21,6 +21,7 @@ import { replicaDiskUsage } from './disk/space.js';
 import { forEachSavedReplica, removeSavedReplicaMap, type SavedReplicaMap } from './saved-replica-map.js';
 import { replicaPaths, UnfinalizedReplica } from './unfinalized-replica.js';
 import type { Volume } from './volumes/volume.js';
+import { replayWriteAheadLog } from './write-ahead-log/replay.js';
 import { breakHardLinks } from './writing/hard-links.js';
 
 /** The maximum number of directories listed concurrently per volume. It equals the size of the thread pool. */
@@ -48,12 +49,14 @@ interface Scan {
   readonly files: FileSystem;
   readonly volume: Volume;
   readonly sink: VolumeScanListener;
+  /** The replicas that were restored from the write-ahead log. Their times say nothing about the last run. */
+  readonly restored: ReadonlySet<BlockId>;
   /** Runs a step for one file or directory. An error that may affect only that path aborts only the step. */
   readonly guard: (path: string, step: () => Promise<unknown>) => Promise<void>;
 }
 
 /**
- * Finds the replicas on a volume when a datanode starts (BlockPoolSlice.getVolumeMap). Finalized ones are used with the
+ * Finds the replicas on a volume when a datanode starts (BlockPoolSlice.getVolumeMap), after replaying its write-ahead log. Finalized ones are used with the
  * lengths that their files have. Those in `rbw` are truncated to the prefix that matches their checksums. Unfinished
  * copies are removed. Throws when `finalized` or `rbw` cannot be listed, and for errors of the whole disk.
  * @param saved replaces the scan of `finalized`, and makes the volume unverified
@@ -80,7 +83,8 @@ export async function scanVolumeAtStartup(
         throw error;
       }),
     );
-  const scan = { files, volume, sink, guard: guardReplicas };
+  const restored = await replayWriteAheadLog(files, volume, (path, error) => sink.skipped(path, error, volume));
+  const scan = { files, volume, sink, restored, guard: guardReplicas };
   const bootFile = `${volume.directory}/current/${BOOT_FILE}`;
   const bootId = (await files.bootId()) ?? '';
   let sameBoot = false;
@@ -158,7 +162,7 @@ function scanFinalized(scan: Scan, subdir: number, sameBoot: boolean): Promise<v
       const stamp = found.stamps.get(blockId) ?? (0 as GenerationStamp);
       const stats = allStats[index];
       if (!stats) continue;
-      if (!sameBoot) volume.writtenBeforeBoot.add(blockId, stats.modifiedMs);
+      if (!sameBoot && !scan.restored.has(blockId)) volume.writtenBeforeBoot.add(blockId, stats.modifiedMs);
       if (stats.links === 1 && !mayBeCompressedFileSize(stats.sizeBytes)) {
         sink.finalized(blockId, stamp, stats.sizeBytes, volume);
         continue;

@@ -27,6 +27,8 @@ import { type ReplicaWriteListener, ReplicaWriter } from './writing/replica-writ
 export const TEST_CHECKSUM_FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: 512 } as const;
 export const TEST_NAMESPACE = { namespaceId: 7, clusterId: 'CID-1', cTime: 0, blockPoolId: 'BP-1-127.0.0.1-1' };
 export const TEST_REPLICA_OPTIONS = { storageType: 'DISK', format: TEST_CHECKSUM_FORMAT } as const;
+/** A segment of the write-ahead log has room for seven records of one page. */
+const TEST_SEGMENT_BYTES = 8 * 4096;
 
 const workers = new WeakMap<ReplicaStore, { cache: ReplicaFileCache; readers: ReplicaReaderFactory }>();
 
@@ -43,7 +45,7 @@ export function openTestReplicaForRead(
       poolId: store.poolId,
       locate: (request) => locateReplica(store, request),
       openFailed: async () => undefined,
-      serialized: (blockId, action) => store.serialized(blockId, action),
+      serialized: (blockId, action) => store.whileUnchanged(blockId, action),
     });
     workers.set(store, { cache, readers });
   }
@@ -90,6 +92,7 @@ export class ReplicaStoreFixture {
         clock: new VirtualClock(),
         choice: new RoundRobinPolicy(),
         runJob: createLocalJobRunner(files),
+        writeAheadLog: { random, segmentBytes: TEST_SEGMENT_BYTES },
         events: {
           receiving: (replica) => this.events.push(`receiving ${replica.blockId}`),
           digestComputed: (block) =>
@@ -102,6 +105,7 @@ export class ReplicaStoreFixture {
           reportAgain: ({ blockId, generationStamp }) => this.events.push(`mistaken ${blockId}_${generationStamp}`),
           assertionFailed: (blockId) => this.events.push(`bug ${blockId}`),
           fileSkipped: (path) => this.events.push(`skipped ${basename(path)}`),
+          checkpointFailed: (_, { message }) => this.events.push(`no checkpoint: ${message}`),
           volumeFailed: (volume) => this.events.push(`failed ${volume.index}`),
         },
       },
@@ -197,6 +201,11 @@ export class TestReplicaWriter implements ReplicaWriteClient, ReplicaWriteListen
     if (isSynced) this.writer.sync(true);
     await this.endWrite(() => ({ kind, digest: this.writer.digest(), isSynced }));
     await this.open.store.catalogs.flush(this.replica.volume);
+  }
+
+  /** Finishes a small replica as a pipeline does with `dfs.datanode.synconclose`. */
+  finishThroughLog(): Promise<void> {
+    return this.endWrite(() => ({ kind: 'finalized', digest: this.writer.digest(), isSynced: false, needsSync: true }));
   }
 
   private endWrite(outcome: () => WriteOutcome): Promise<void> {

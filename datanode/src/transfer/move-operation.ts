@@ -176,6 +176,7 @@ async function receiveFrom(service: DataTransferDeps, block: Block, request: OpR
         plan: { kind: 'finalized', deleteHint: request.delHint },
         expectedDigest: undefined,
         syncOnClose: false,
+        loggedBelowBytes: 0,
         share: {
           client: BACKGROUND_IO_CLIENT,
           take: (bytes, resume) => {

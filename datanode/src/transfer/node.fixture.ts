@@ -91,6 +91,7 @@ export class TransferTestDatanode {
     dropsBehindReads: false,
     dropsBehindWrites: false,
     syncOnClose: false,
+    loggedBelowBytes: 0,
     slowIoMs: 300,
     pinning: true,
     useHostname: false,
@@ -165,7 +166,11 @@ export class TransferTestDatanode {
       clock,
       choice: new RoundRobinPolicy(),
       runJob: workers.runJob,
+      writeAheadLog: { random: seededRandom(1), segmentBytes: 1 << 20 },
       events: {
+        checkpointFailed: (_, error) => {
+          throw error;
+        },
         receiving: (replica) => node.record(`receiving ${replica.blockId}_${replica.generationStamp}`),
         digestComputed: (block) =>
           node.events.push(`received ${block.blockId}_${block.generationStamp} ${block.lengthBytes}`),

@@ -28,6 +28,7 @@ export function transferSettings(config: Config) {
     maxMoves: config.get(options.concurrentMoves),
     slowIoMs: config.get(options.slowIoThresholdMs),
     syncOnClose: config.get(options.syncOnClose),
+    loggedBelowBytes: config.get(options.loggedBelowBytes),
     readaheadBytes: config.get(options.readaheadBytes),
     dropsBehindReads: config.get(options.dropBehindReads),
     dropsBehindWrites: config.get(options.dropBehindWrites),

@@ -12,7 +12,7 @@ export function reportIfDamaged(service: MainThreadServices, block: Block, view:
 
   // The damaged file may have been replaced by a valid one, so the next reader must open it again.
   store.revokeFiles(block.blockId);
-  void store.serialized(block.blockId, async () => {
+  void store.whileUnchanged(block.blockId, async () => {
     const now = store.view(block.blockId);
     store.diskError(view.volume, error as Error);
     if (now?.state !== view.state || now.generationStamp !== view.generationStamp) return;

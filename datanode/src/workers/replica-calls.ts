@@ -54,7 +54,7 @@ export function createReplicaCallHandlers(
       const lock = ++lastLock;
       const released = new Promise<void>((release) => locks.set(lock, release));
       return new Promise((granted) => {
-        void pool().store.serialized(blockId, () => {
+        void pool().store.whileUnchanged(blockId, () => {
           granted(lock);
           return released;
         });

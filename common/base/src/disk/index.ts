@@ -11,5 +11,5 @@ export { removeMatchingFiles } from './remove-entries.js';
 export { readTextIfExists, replaceFile } from './replace-file.js';
 export { SimulatedDisk, type SimulatedDiskOptions } from './simulated-disk.js';
 export { SimulatedFileSystem } from './simulated-file-system.js';
-export type { SimulatedInode } from './simulated-inode.js';
+export { SimulatedInode } from './simulated-inode.js';
 export { socketPathProblem } from './socket-path.js';

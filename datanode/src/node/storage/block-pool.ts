@@ -47,6 +47,8 @@ export interface BlockPoolOptions extends Pick<MainThreadServices, 'workers' | '
   readonly reconstruction: ReconstructionSettings & RepairLimits;
   /** The rate limit for compressing and deduplicating replicas. */
   readonly rewriteBytesPerSecond: number;
+  /** The size of each file of a write-ahead log. */
+  readonly logSegmentBytes: number;
   /** How long replicas stay in the trash. */
   readonly trashIntervalMs: number;
   readonly recover: (
@@ -129,6 +131,7 @@ export class BlockPool {
       clock,
       choice,
       runJob: workers.runJob,
+      writeAheadLog: { random: options.random, segmentBytes: options.logSegmentBytes },
       events: {
         receiving: (replica) => events.receiving(replica),
         received: (block, volume, digest, deleteHint) => {
@@ -146,6 +149,8 @@ export class BlockPool {
         assertionFailed: (blockId, error) =>
           log.error('an operation on a replica has met a bug; report it', { block: idToText(blockId), error }),
         fileSkipped: (path, error) => log.warn('a file that cannot be used was skipped', { path, error }),
+        checkpointFailed: ({ directory }, error) =>
+          log.warn('a write-ahead log could not be emptied, so small files may be slow', { directory, error }),
         volumeFailed: (volume, volumes) => volumeFailed(volume, volumes, events, options),
       },
     };

@@ -46,12 +46,16 @@ export async function invalidateReplica(
   toTrash = false,
 ): Promise<boolean> {
   if (store.view(blockId)?.generationStamp !== generationStamp) return false;
-  return store.withoutWriter(blockId, async (locked) => {
-    const view = store.view(blockId);
-    if (view?.generationStamp !== generationStamp) return false;
-    await deleteReplica(locked, view, toTrash);
-    return true;
-  });
+  return store.withoutWriter(
+    blockId,
+    async (locked) => {
+      const view = store.view(blockId);
+      if (view?.generationStamp !== generationStamp) return false;
+      await deleteReplica(locked, view, toTrash);
+      return true;
+    },
+    { deletes: toTrash ? undefined : generationStamp },
+  );
 }
 
 /** Deletes a replica, and reports the deletion. */

@@ -7,6 +7,7 @@ import { ReplicaTrash } from '../deleting/trash.js';
 import type { FileSystem, FileSystemSpace } from '../disk/file-system.js';
 import { GroupCommit } from '../disk/group-commit.js';
 import { type BlockPoolDirectories, subdirOf, subdirPath } from '../disk/layout.js';
+import type { WriteAheadLog } from '../write-ahead-log/log.js';
 import { PersistentBlockSet } from './persistent-block-set.js';
 import { RecentlyWrittenReplicas } from './recent-writes.js';
 
@@ -41,6 +42,8 @@ export class Volume {
   readonly damaged: PersistentBlockSet;
   /** The block groups whose parity did not match, each with the index of its suspected internal block. */
   readonly parityMismatches: PersistentBlockSet;
+  /** Undefined until `ReplicaStore.logOf` creates it. */
+  log: WriteAheadLog | undefined;
   /** True if the startup scan could not load a replica that may be intact. */
   hasSkippedReplicas = false;
   /** True while the finalized replicas are known from a saved map, which has not been compared with the disk yet. */
@@ -198,6 +201,8 @@ export class Volume {
   /** Releases the directory, after the markers have been stored. */
   async unlock(): Promise<void> {
     await Promise.all([this.damaged.idle(), this.parityMismatches.idle()]);
+    // A call to a disk that has failed may never return. The files of its log then stay open until the process exits.
+    if (this.files.isResponsive(this.directory)) await this.log?.close();
     await this.directoryLock.release();
   }
 }

@@ -74,7 +74,7 @@ export function createTemporary(
       if (earlier !== undefined) await locked.discard(earlier);
       return createReplicaWithFiles(locked, block, 'TEMPORARY', target, owner);
     },
-    true,
+    { copyToo: true },
   );
 }
 

@@ -4,13 +4,15 @@ import { runFileOperations } from '../disk/file-operations.js';
 import { pinReplica } from '../pinning.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
-import { type FinalizeOptions, finalizeReplica } from './finalize.js';
+import { type FinalizeOptions, finalizeReplica, finalizeThroughLog } from './finalize.js';
 import { installReplicaCopy } from './move-replica-files.js';
 import type { WritableReplica } from './open-for-write.js';
 import { finalizeRepairReplica } from './repair-replica.js';
 
 /** The outcome of a write whose bytes are all on disk. */
 export interface CompletedWrite extends FinalizeOptions {
+  /** True for a small replica that must be durable, but whose writer has left the sync to the store. */
+  readonly needsSync?: boolean;
   /**
    * - `finalized`: the replica or the copy becomes a finalized replica
    * - `joined`: the copy becomes a replica that a pipeline continues to write (FsDatasetImpl.convertTemporaryToRbw)
@@ -34,10 +36,11 @@ export type WriteOutcome = CompletedWrite | typeof ABANDONED;
  * @param completed called after a completion, while the lock of the block is still held
  */
 export async function endWrite(
-  { store, replica }: WritableReplica,
+  opened: WritableReplica,
   outcome: WriteOutcome,
   completed?: (outcome: CompletedWrite) => void,
 ): Promise<void> {
+  const { store, replica } = opened;
   assert(replica.hasOpenFiles, 'a write is ended twice');
   const report = (error: Error): void => store.diskError(replica.volume, error);
   try {
@@ -45,7 +48,7 @@ export async function endWrite(
     if (outcome.kind !== 'finalized' || replica.state !== 'RBW') await closeFiles(store, replica);
     if (outcome.kind === 'abandoned') return;
     await store.serialized(replica.blockId, async (locked) => {
-      await complete(locked, replica, outcome);
+      await complete(locked, opened, outcome);
       completed?.(outcome);
     });
   } catch (error) {
@@ -58,13 +61,15 @@ export async function endWrite(
   }
 }
 
-async function complete(locked: LockedBlock, replica: UnfinalizedReplica, outcome: CompletedWrite): Promise<void> {
+async function complete(locked: LockedBlock, opened: WritableReplica, outcome: CompletedWrite): Promise<void> {
+  const { replica } = opened;
   const { store } = locked;
   if (!store.has(replica)) throw refusalError('IOException', `The volume of ${replica} has failed`);
   assert(replica.onDiskBytes === replica.receivedBytes, 'a replica is completed without all received bytes');
   switch (outcome.kind) {
     case 'finalized':
-      await finalizeReplica(locked, replica, outcome);
+      if (outcome.needsSync && replica.state === 'RBW') await finalizeThroughLog(locked, opened, outcome);
+      else await finalizeReplica(locked, replica, outcome);
       if (outcome.pinned) await pinReplica(locked, replica);
       return;
     case 'joined':

@@ -1,10 +1,14 @@
 import type { Block } from '../block.js';
+import { readFileInto, syncOpenFile } from '../content/integrity.js';
+import type { BlockFile } from '../disk/file-system.js';
 import { subdirOf } from '../disk/layout.js';
+import { metaFileLength } from '../disk/meta-header.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
 import { syncReplica } from './fsync.js';
 import { installReplicaCopy, moveToFinalized, requireHealthyVolume } from './move-replica-files.js';
+import type { WritableReplica } from './open-for-write.js';
 
 /** The information that a replica's writer supplies for finalization. */
 export interface FinalizeOptions {
@@ -35,6 +39,34 @@ export async function finalizeReplica(
   const { lengthBytes } = store.view(blockId)!;
   if (digest !== null) store.catalogs.appendLater(volume, { blockId, generationStamp, lengthBytes, digest });
   store.events.received({ poolId: store.poolId, blockId, generationStamp, lengthBytes }, volume, digest, deleteHint);
+}
+
+/**
+ * Makes a small, unsynced replica of a pipeline durable in the write-ahead log, and only then finalizes it. If the log has
+ * no room, its files are synced instead.
+ */
+export async function finalizeThroughLog(
+  locked: LockedBlock,
+  { replica, files }: WritableReplica,
+  options: FinalizeOptions,
+): Promise<void> {
+  const { volume, blockId, generationStamp, onDiskBytes } = replica;
+  const data = await readWhole(files.data, onDiskBytes);
+  const meta = await readWhole(files.meta, metaFileLength(files.format, onDiskBytes));
+  const install = () => finalizeReplica(locked, replica, options);
+  if (await locked.store.logOf(volume).add({ blockId, generationStamp, data, meta }, install)) return;
+  // The files are closed after an error, so neither sync may still be running then.
+  const syncs = [syncOpenFile(files.data), syncOpenFile(files.meta)];
+  await Promise.allSettled(syncs);
+  await Promise.all(syncs);
+  await finalizeReplica(locked, replica, { ...options, isSynced: true });
+}
+
+/** Reads a file that was just written, and is nearly always cached. */
+async function readWhole(file: BlockFile, lengthBytes: number): Promise<Buffer> {
+  const bytes = Buffer.allocUnsafe(lengthBytes);
+  if (file.readCached(bytes, 0) === lengthBytes || (await readFileInto(file, bytes, 0)) === lengthBytes) return bytes;
+  throw new Error(`a file of a new replica has lost some of its ${lengthBytes} bytes`);
 }
 
 /** Syncs and finalizes a replica at the end of a recovery. */

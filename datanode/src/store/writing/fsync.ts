@@ -1,5 +1,5 @@
 /**
- * The durability of a replica never decreases. Only a new replica whose writer requests no sync stays in the page cache.
+ * The durability of a replica never decreases. Only a new replica for which no sync is requested is not durable.
  * Every other change of a replica is synced before the datanode acknowledges or reports it, because the namenode makes the
  * new generation stamp or length durable, and then rejects the former state (docs/contributing/power-loss.md).
  */

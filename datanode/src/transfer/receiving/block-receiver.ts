@@ -69,6 +69,8 @@ interface ReceiverOptions {
   readonly isOnlyReplica: boolean;
   /** Applies only to a client's pipeline, because the store syncs every copy. */
   readonly syncOnClose: boolean;
+  /** A new replica that is shorter is not synced at its end, because the store puts it into the write-ahead log. */
+  readonly loggedBelowBytes: number;
   /** The client's bandwidth share. When `take` returns false, reading pauses until its `resume` callback is called. */
   readonly share: Pick<ClientTrafficShare, 'client' | 'take'> & { readonly isLimited?: boolean };
   readonly timer?: TransferTimer;
@@ -110,6 +112,8 @@ export class BlockReceiver
   private downstream: DownstreamDatanode | null = null;
   /** The bytes that arrived while the receiver was throttled. */
   private uncountedBytes = 0;
+  /** True if the sync at the end is left to the store. */
+  private needsSync = false;
   private writerCheck: FinalWriterCheck | undefined;
   /** Set when the replica is being closed, after success or failure. */
   private closing: Promise<void> | null = null;
@@ -274,9 +278,13 @@ export class BlockReceiver
     if (this.closing !== null) return;
     if (this.writerCheck?.isConfirmed === false) return void this.writerCheck.ended.then(() => this.lastIsReady());
     this.timer?.enter(Step.disk);
-    this.closing = this.replica.endWrite(this.options.plan, this.options.expectedDigest);
+    const { plan, expectedDigest } = this.options;
+    this.closing = this.replica.endWrite({ needsSync: this.needsSync, ...plan }, expectedDigest);
     this.closing.then(
-      () => this.responder.lastIsFinalized(),
+      () => {
+        if (this.awaitsSuccessor) this.timer?.enter(Step.nextDatanode);
+        this.responder.lastIsFinalized();
+      },
       (error: Error) => this.fail(error),
     );
   }
@@ -366,8 +374,9 @@ export class BlockReceiver
       this.options.source.expectNothing();
       this.writerCheck = this.options.writerCheck && new FinalWriterCheck(this.options.writerCheck, this);
     }
-    const closesSynced = packet.last && (this.options.syncOnClose || writer.hasSyncedBytes);
-    const syncNumber = packet.sync || closesSynced ? writer.sync(packet.last) : 0;
+    const closesSynced = packet.last && (packet.sync || this.options.syncOnClose || writer.hasSyncedBytes);
+    this.needsSync = closesSynced && !writer.hasSyncedBytes && writer.lengthBytes < this.options.loggedBelowBytes;
+    const syncNumber = (packet.sync || closesSynced) && !this.needsSync ? writer.sync(packet.last) : 0;
     this.responder.add(packet, Status.SUCCESS, syncNumber);
     if (!isNew) this.written(writer.progress.onDiskBytes);
     if (this.state !== 'receiving') return;

@@ -12,7 +12,7 @@ export interface PacketResponderListener {
   sendAck(ack: PipelineAckProto): void;
   /** Called when all datanodes of the pipeline have acknowledged the data below `endBytes`. */
   acknowledged(endBytes: number): void;
-  /** Called when all data is written here and downstream. Must finalize the replica, then call `lastIsFinalized`. */
+  /** Called when all data is written here and downstream, and the last packet is here. Must finalize the replica, then call `lastIsFinalized`. */
   lastIsReady(): void;
   /** Called after the last ack was sent. */
   complete(): void;
@@ -24,7 +24,7 @@ export interface PacketResponderListener {
  * The states follow each other in this order, but `broken` can follow any:
  * - `acknowledging`: packets are acknowledged as they become ready
  * - `finalizing`: only the last packet is left, and it waits until the replica is finalized
- * - `finalized`: the last packet is acknowledged
+ * - `finalized`: the last packet is acknowledged as soon as the next datanode has acknowledged it
  * - `broken`: a datanode has failed or restarts. No more packets are acknowledged, and the client rebuilds the pipeline
  */
 type ResponderState = 'acknowledging' | 'finalizing' | 'finalized' | 'broken';
@@ -108,7 +108,7 @@ export class PacketResponder {
   downstreamLost(): void {
     const newest = this.entries.at(this.entries.length - 1);
     const complete = newest?.last === true && this.downstreamAcks.length >= this.entries.length;
-    if (this.state === 'acknowledging' && !complete) this.breakWith([Status.ERROR]);
+    if (!this.isBroken && !complete) this.breakWith([Status.ERROR]);
   }
 
   /** Tells the client that this datanode restarts (BlockReceiver.sendOOB), unless the block is about to be complete. */
@@ -154,7 +154,9 @@ export class PacketResponder {
     while (this.onDisk > 0 && (this.state === 'acknowledging' || this.state === 'finalized')) {
       const entry = this.entries.peek()!;
       let flags: number[] = [entry.status];
-      if (this.hasDownstream && entry.status === Status.SUCCESS) {
+      const isToFinalize = entry.last && entry.status === Status.SUCCESS && this.state === 'acknowledging';
+      // PERF: an empty last packet adds nothing to the data that all have acknowledged, so all can finalize at the same time.
+      if (this.hasDownstream && entry.status === Status.SUCCESS && !(isToFinalize && entry.endBytes === 0)) {
         const ack = this.downstreamAcks.peek();
         if (ack === undefined) return;
         if (ack.seqno !== entry.seqno) {
@@ -169,7 +171,7 @@ export class PacketResponder {
           return;
         }
       }
-      if (entry.last && entry.status === Status.SUCCESS && this.state === 'acknowledging') {
+      if (isToFinalize) {
         this.state = 'finalizing';
         this.listener.lastIsReady();
         return;

@@ -97,6 +97,7 @@ export async function writeBlock(
       },
       expectedDigest: request.rfsDigest,
       syncOnClose: acks && service.settings.syncOnClose,
+      loggedBelowBytes: service.settings.loggedBelowBytes,
       share,
       timer,
       wait: (delayMs, action) => service.clock.setTimer(delayMs, action),

@@ -373,7 +373,20 @@ export const datanodeOptions = {
     key: 'dfs.datanode.synconclose',
     type: booleanSetting(),
     default: 'true',
-    help: "Whether a replica is synced before its last packet is acknowledged, so that a closed file survives a power loss. HDFS's default is false.",
+    help: "Whether a replica is made durable before its last packet is acknowledged, so that a closed file survives a power loss. HDFS's default is false.",
+  }),
+  loggedBelowBytes: defineOption({
+    key: 'rfs.datanode.write-ahead-log.replica-size',
+    type: byteSizeSetting(0),
+    default: '256k',
+    help: 'Smaller replicas become durable through a log, with one sync for many. Set 0 on a file system that ignores syncfs, such as FUSE.',
+  }),
+  logSegmentBytes: defineOption({
+    key: 'rfs.datanode.write-ahead-log.segment-size',
+    type: byteSizeSetting(8192),
+    default: '16m',
+    help: "The size of each of the two files of a volume's write-ahead log.",
+    internal: true,
   }),
   syncBehindWrites: defineOption({
     key: 'dfs.datanode.sync.behind.writes',

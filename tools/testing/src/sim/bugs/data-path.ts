@@ -22,6 +22,7 @@ const singleReplicas = real(({ replications }) => replications[0] === 1);
 const spareDatanodes: WorldTest = ({ datanodes, bounds }) => datanodes > 3 && !bounds.groups;
 const flushes = real(({ steps }) => steps.includes('hflush'));
 const losesUnsynced = frequent('power failure of a datanode', 'lose unsynced bytes');
+const logs = real(({ syncsOnClose, loggedBelowBytes }) => syncsOnClose && loggedBelowBytes > 0);
 const losesFlushedBytes = [flushes, losesUnsynced, manyVictims];
 const remounts = [flushes, frequent('lose unsynced bytes'), manyVictims];
 const recoversDuringOutages: WorldTest[] = [
@@ -37,6 +38,11 @@ const DOWNSTREAM = 'datanode/dist/transfer/receiving/downstream.js';
 const HEARTBEATS = 'datanode/dist/transfer/receiving/heartbeat-acks.js';
 const FINAL_CHECK = 'datanode/dist/transfer/receiving/final-writer-check.js';
 const WRITER = 'datanode/dist/store/writing/replica-writer.js';
+const FINALIZE = 'datanode/dist/store/writing/finalize.js';
+const STORE = 'datanode/dist/store/replica-store.js';
+const LOG = 'datanode/dist/store/write-ahead-log/log.js';
+const SEGMENT = 'datanode/dist/store/write-ahead-log/segment.js';
+const REPLAY = 'datanode/dist/store/write-ahead-log/replay.js';
 const RECOVERY = 'datanode/dist/recovery/block-recovery.js';
 const STORE_RECOVERY = 'datanode/dist/store/writing/block-recovery.js';
 
@@ -60,8 +66,60 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
   },
   'a replica is finalized without the sync that was requested': {
     patches: [
-      { module: RECEIVER, right: 'packet.sync || closesSynced', wrong: 'packet.sync && !packet.last' },
+      {
+        module: RECEIVER,
+        right: '(packet.sync || closesSynced) && !this.needsSync',
+        wrong: 'packet.sync && !packet.last',
+      },
       { module: WRITER, right: 'isSynced || !this.hasSyncedBytes', wrong: 'true' },
+    ],
+  },
+  'a replica is reported before its record is synced': {
+    needs: [logs],
+    patches: [
+      {
+        module: LOG,
+        right: 'this.active.add(record.blockId, pages)',
+        wrong: '(this.active.add(record.blockId, pages).catch(() => 0), Promise.resolve())',
+      },
+    ],
+  },
+  'a replica is not synced when the log is full': {
+    needs: [logs],
+    patches: [{ module: FINALIZE, right: '[syncOpenFile(files.data), syncOpenFile(files.meta)]', wrong: '[]' }],
+  },
+  'the name of a log is not synced': {
+    needs: [logs],
+    patches: [{ module: SEGMENT, right: 'this.files.syncDirectory(dirname(this.path))', wrong: 'undefined' }],
+  },
+  'a checkpoint clears the log without a sync': {
+    needs: [logs],
+    patches: [
+      { module: LOG, right: 'this.options.files.syncFileSystem(this.volume.directory, signal)', wrong: 'undefined' },
+    ],
+  },
+  'a replica is changed while its record is valid': {
+    needs: [logs],
+    patches: [{ module: STORE, right: 'volume.log.cancel(blockId)', wrong: 'undefined' }],
+  },
+  'a replica leaves the log without a sync': {
+    needs: [logs, does('append')],
+    patches: [{ module: STORE, right: 'syncReplica(this.files, paths)', wrong: 'undefined' }],
+  },
+  'a replay trusts the files that it finds': {
+    needs: [logs, losesUnsynced],
+    patches: [
+      { module: REPLAY, right: '(await readUnlessLost(files, paths[kind])).equals(record[kind])', wrong: 'true' },
+    ],
+  },
+  'a replay removes the log without a sync': {
+    needs: [logs, losesUnsynced],
+    patches: [
+      {
+        module: REPLAY,
+        right: 'files.syncFileSystem(volume.directory, new AbortController().signal)',
+        wrong: 'undefined',
+      },
     ],
   },
   'a copy is reported before it is synced': {
@@ -132,7 +190,7 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
   'a recovered replica is not synced': {
     patches: [
       {
-        module: 'datanode/dist/store/writing/finalize.js',
+        module: FINALIZE,
         right: 'syncReplica(store.files, await replica.paths())',
         wrong: 'undefined',
       },

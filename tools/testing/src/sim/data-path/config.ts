@@ -28,6 +28,8 @@ export function configOf(
     'dfs.datanode.failed.volumes.tolerated': -1,
     'dfs.datanode.disk.check.timeout': '60s',
     ...(!plan.syncsOnClose && { 'dfs.datanode.synconclose': false }),
+    'rfs.datanode.write-ahead-log.replica-size': plan.loggedBelowBytes,
+    'rfs.datanode.write-ahead-log.segment-size': plan.logSegmentBytes,
     ...(faults.has('damage replicas') && { 'dfs.datanode.scan.period.hours': SCAN_PERIOD }),
     'dfs.block.access.token.enable': plan.hasBlockTokens,
     'rfs.datanode.workers': plan.workers,

@@ -118,6 +118,9 @@ export function drawDataPathPlan(random: Random, needsGroups: boolean) {
       losingPercent: one(0, 0, 50, 100),
       killedPercent: one(0, 50, 100),
     },
+    /** Shorter replicas go through the write-ahead log, whose segments are so small that they fill. */
+    loggedBelowBytes: one(0, 3000, 1 << 20, 1 << 20),
+    logSegmentBytes: 4096 * one(3, 8, 32),
   };
 }
 

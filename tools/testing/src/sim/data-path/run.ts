@@ -8,6 +8,7 @@ import { Ledger } from './checks/ledger.js';
 import { ProgressChecker } from './checks/progress.js';
 import { checkRecoveriesOf } from './checks/recoveries.js';
 import { checkRelease, isTied } from './checks/releases.js';
+import { checkReportsOf } from './checks/reports.js';
 import { DataPathClient } from './clients/client.js';
 import type { ClientEnvironment } from './clients/context.js';
 import { type ClientMachine, RealDatanodeFaults } from './faults.js';
@@ -43,7 +44,8 @@ export class DataPathRun implements ClientEnvironment {
     this.faults = new RealDatanodeFaults(this, this.clients, nemesis);
     nemesis.listeners.push(() => this.progress.observe());
     world.watchNamenodes((server) => {
-      checkDeletionsOf(server, fail);
+      checkDeletionsOf(server, ledger, fail);
+      if (world.plan.syncsOnClose) checkReportsOf(server, ledger, fail);
       checkRecoveriesOf(server, (id) => ledger.scanDisks()(id), fail);
     });
     cluster.leaving.fleet = {

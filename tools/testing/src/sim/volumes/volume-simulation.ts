@@ -99,7 +99,9 @@ async function open(
       files,
       clock: new VirtualClock(),
       choice: new RoundRobinPolicy(),
+      writeAheadLog: { random: seededRandom(1), segmentBytes: 1 << 20 },
       events: {
+        checkpointFailed: ignore,
         receiving: ignore,
         received: ignore,
         digestComputed: ignore,

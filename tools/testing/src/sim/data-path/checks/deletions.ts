@@ -3,6 +3,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { BlockCommandProto_Action as Action } from '@rfs/protocol/messages';
 import { InvariantViolation } from '../../world/invariant.js';
 import type { SimNamenodeServices } from '../../world/types.js';
+import type { Ledger } from './ledger.js';
 
 /**
  * Checks the deletions in a namenode's heartbeat responses: a good replica may go only if the block keeps its replication,
@@ -11,6 +12,7 @@ import type { SimNamenodeServices } from '../../world/types.js';
  */
 export function checkDeletionsOf(
   { name, services: { datanodes }, blocks }: SimNamenodeServices,
+  ledger: Ledger,
   fail: (error: unknown) => void,
 ): void {
   const heartbeat = datanodes.heartbeat.bind(datanodes);
@@ -21,6 +23,8 @@ export function checkDeletionsOf(
     for (const { blockId } of commands.flatMap(({ blkCmd }) =>
       blkCmd?.action === Action.INVALIDATE ? blkCmd.blocks : [],
     )) {
+      for (const { machine, data, record } of ledger.scanDisks()(blockId))
+        if (machine.uuid === datanodeUuid && record !== undefined) ledger.condemned.add(data);
       const { replicas = [], redundancy } = blocks.inspect(blockId as BlockId) ?? {};
       const deleted = replicas.find(({ storage }) => storage.datanode.uuid === datanodeUuid);
       if (typeof redundancy !== 'number' || deleted === undefined) continue;

@@ -1,11 +1,14 @@
+import { SimulatedInode } from '@rfs/base/disk';
 import { type BlockId, idToText } from '@rfs/base/ids';
-import { findBadChunk } from '@rfs/datanode/store';
+import { decodeLogSegment, findBadChunk, type LogRecord } from '@rfs/datanode/store';
+import { assertInvariant } from '../../world/invariant.js';
 import type { DatanodeMachine } from '../machines/datanode.js';
 import type { SimDisk, SimInode } from '../machines/disk.js';
 
 export const META_HEADER_BYTES = 7;
 export const CHECKSUM_BYTES = 4;
 const META_FILE = /\/(?:rbw|finalized)\/(?:.*\/)?blk_(-?\d+)_(\d+)\.meta$/;
+const LOG_FILE = /\/tmp\/rfs-log-\d$/;
 
 /** The files of a replica in `rbw` or `finalized`. */
 export class DiskReplica {
@@ -17,8 +20,18 @@ export class DiskReplica {
   readonly data: SimInode;
   readonly meta: SimInode;
   readonly isFinalized: boolean;
+  /** The durable record of this replica in a write-ahead log. */
+  readonly record: LogRecord | undefined;
 
-  constructor(machine: DatanodeMachine, disk: SimDisk, name: MetaFileName, data: SimInode, meta: SimInode) {
+  constructor(
+    machine: DatanodeMachine,
+    disk: SimDisk,
+    name: MetaFileName,
+    data: SimInode,
+    meta: SimInode,
+    record?: LogRecord,
+  ) {
+    this.record = record;
     this.machine = machine;
     this.disk = disk;
     this.idText = name.idText;
@@ -61,17 +74,57 @@ interface MetaFileName {
   readonly isFinalized: boolean;
 }
 
-/** PERF: the checks scan far more often than a directory changes. */
-const scans = new WeakMap<SimDisk, { readonly directoryChanges: number; readonly replicas: readonly DiskReplica[] }>();
+interface DiskScan {
+  readonly directoryChanges: number;
+  readonly replicas: readonly DiskReplica[];
+  readonly logs: readonly SimInode[];
+}
 
-/** The replicas on all disks of a machine. */
+/** PERF: the checks scan far more often than a directory or a log changes. */
+const scans = new WeakMap<SimDisk, DiskScan>();
+const recordsOfContent = new WeakMap<Uint8Array, readonly LogRecord[]>();
+
+/** The replicas on all disks of a machine, with those that the next start will restore from a write-ahead log. */
 export function replicasOn(machine: DatanodeMachine): DiskReplica[] {
   return machine.disks.flatMap((disk) => {
-    const { directoryChanges } = disk;
-    if (scans.get(disk)?.directoryChanges !== directoryChanges)
-      scans.set(disk, { directoryChanges, replicas: scanDisk(machine, disk) });
-    return scans.get(disk)!.replicas;
+    if (scans.get(disk)?.directoryChanges !== disk.directoryChanges) scans.set(disk, scanDisk(machine, disk));
+    const { replicas, logs } = scans.get(disk)!;
+    return logs.reduce((all, log) => withRecords(machine, disk, all, log), replicas);
   });
+}
+
+/** Asserts that a running datanode keeps each replica of its log unchanged, since a replay would bring it back. */
+function withRecords(
+  machine: DatanodeMachine,
+  disk: SimDisk,
+  replicas: readonly DiskReplica[],
+  log: SimInode,
+): readonly DiskReplica[] {
+  const { synced } = log;
+  if (!recordsOfContent.has(synced)) recordsOfContent.set(synced, decodeLogSegment(Buffer.from(synced)).records);
+  const records = disk.hasDurableName(log) ? recordsOfContent.get(synced)! : [];
+  return records.reduce((all, record) => {
+    const name = { idText: idToText(record.blockId), stamp: record.generationStamp, isFinalized: true };
+    const found = all.find(({ idText, stamp }) => idText === name.idText && stamp === name.stamp);
+    const isWhole = found?.data.sizeBytes === record.data.length && found.meta.sizeBytes === record.meta.length;
+    assertInvariant(
+      isWhole || disk.inherited.has(log),
+      'write-ahead log',
+      () => `${machine.host.name} has changed or deleted ${name.idText}_${name.stamp}, but its record is still valid`,
+    );
+    const logged =
+      isWhole && !found.isTorn
+        ? new DiskReplica(machine, disk, found, found.data, found.meta, record)
+        : new DiskReplica(
+            machine,
+            disk,
+            name,
+            new SimulatedInode(0, record.data),
+            new SimulatedInode(0, record.meta),
+            record,
+          );
+    return [...all.filter((each) => each !== found), logged];
+  }, replicas);
 }
 
 /** Reads all disks. The result finds the replicas of a block, whatever their generation stamps. */
@@ -83,9 +136,11 @@ export function scanDisks(machines: readonly DatanodeMachine[]): (id: number) =>
   };
 }
 
-function scanDisk(machine: DatanodeMachine, disk: SimDisk): DiskReplica[] {
+function scanDisk(machine: DatanodeMachine, disk: SimDisk): DiskScan {
   const found: DiskReplica[] = [];
+  const logs: SimInode[] = [];
   for (const [path, meta] of disk.files) {
+    if (LOG_FILE.test(path)) logs.push(meta);
     const [, idText, stamp] = (path.endsWith('.meta') && META_FILE.exec(path)) || [];
     if (idText === undefined) continue;
     // Between two renames, the data file is in the other directory.
@@ -93,7 +148,7 @@ function scanDisk(machine: DatanodeMachine, disk: SimDisk): DiskReplica[] {
     const name = { idText, stamp: Number(stamp), isFinalized: path.includes('/finalized/') };
     if (data !== undefined) found.push(new DiskReplica(machine, disk, name, data, meta));
   }
-  return found;
+  return { directoryChanges: disk.directoryChanges, replicas: found, logs };
 }
 
 function dataFileOf({ files }: SimDisk, id: string): SimInode | undefined {

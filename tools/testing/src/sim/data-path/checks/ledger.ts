@@ -3,6 +3,7 @@ import { internalBlocksOf, SIM_EC_POLICY, STRIPE_BYTES } from '../../model/model
 import type { ModelBlock, ModelInode } from '../../model/model-files.js';
 import { assertInvariant } from '../../world/invariant.js';
 import type { DatanodeMachine } from '../machines/datanode.js';
+import type { SimInode } from '../machines/disk.js';
 import type { DataPathWorld } from '../world.js';
 import { CHECKSUM_BYTES, type DiskReplica, META_HEADER_BYTES, scanDisks } from './disk-replicas.js';
 
@@ -59,6 +60,8 @@ export class Ledger {
   onFlush: ((pipeline: readonly DatanodeMachine[]) => void) | undefined;
   /** The unfinalized replicas that former writers have left. They count for nothing. */
   readonly forgeries: { isIn(replica: DiskReplica): boolean }[] = [];
+  /** The data files of replicas whose deletion was commanded while a write-ahead log had them. They leave it unsynced. */
+  readonly condemned = new WeakSet<SimInode>();
   /** True once a disk has failed, lost unsynced data or had a bit flipped. */
   hasLosses = false;
   private readonly distrustedUntilMs = new Map<string, number>();
@@ -133,7 +136,7 @@ export class Ledger {
       if (stamp !== last!.stamp || replica.isTorn || replica.isUnreadable) continue;
       if (!pipeline.includes(machine)) continue;
       const holds = isSynced
-        ? this.hasSynced(replica, wanted) && disk.hasDurableName(data)
+        ? this.hasSynced(replica, wanted) && (replica.record !== undefined || disk.hasDurableName(data))
         : commonPrefixBytes(data.bytes, wanted) === wanted.length;
       assertInvariant(
         holds,
@@ -161,6 +164,7 @@ export class Ledger {
         const synced = file.bytes.subarray(at * blockSizeBytes, Math.min(file.syncedBytes, (at + 1) * blockSizeBytes));
         const replicas = replicasOf(block.id);
         for (const replica of replicas.filter(({ stamp, isUnreadable }) => stamp === block.stamp && !isUnreadable)) {
+          if (this.condemned.has(replica.data)) continue;
           // The meta file of a copy is renamed first. Until its data follows, the old replica counts.
           if (replicas.some((other) => other !== replica && other.data === replica.data)) continue;
           const holds =
@@ -198,10 +202,10 @@ export class Ledger {
     for (const { id, stamp, lengthBytes } of blocks.slice(firstBlock)) {
       const ids = file.isStriped ? internalBlocksOf(id, lengthBytes).map((each) => each.id) : [id];
       for (const replica of ids.flatMap(replicasOf)) {
-        const { machine, disk, data, meta, isFinalized, isTorn, isUnreadable } = replica;
+        const { machine, isFinalized, isTorn, isUnreadable } = replica;
         if (replica.stamp !== stamp || !isFinalized || isTorn || isUnreadable || !mustHaveSynced(machine)) continue;
         assertInvariant(
-          this.hasSynced(replica, data.bytes) && disk.hasDurableName(data) && disk.hasDurableName(meta),
+          this.isDurable(replica),
           'close',
           () => `${machine.host.name} has not synced its replica of ${id} (${file.path})${this.describe(file)}`,
         );
@@ -312,7 +316,15 @@ export class Ledger {
     return this.world.datanodes.filter(({ uuid }) => expected.some(({ datanodeUuid }) => datanodeUuid === uuid));
   }
 
-  private hasSynced({ data, meta }: DiskReplica, bytes: Uint8Array): boolean {
+  /** True if the whole replica survives a power loss, or if a namenode has commanded its deletion. */
+  isDurable(replica: DiskReplica): boolean {
+    const { disk, data, meta, record } = replica;
+    const hasNames = record !== undefined || (disk.hasDurableName(data) && disk.hasDurableName(meta));
+    return this.condemned.has(data) || (hasNames && this.hasSynced(replica, data.bytes));
+  }
+
+  private hasSynced({ data, meta, record }: DiskReplica, bytes: Uint8Array): boolean {
+    if (record !== undefined) return commonPrefixBytes(record.data, bytes) === bytes.length;
     const metaBytes = META_HEADER_BYTES + CHECKSUM_BYTES * Math.ceil(bytes.length / this.world.plan.bytesPerChecksum);
     return (
       bytes.length === 0 || (commonPrefixBytes(data.synced, bytes) === bytes.length && meta.synced.length >= metaBytes)

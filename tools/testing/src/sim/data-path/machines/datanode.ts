@@ -169,6 +169,7 @@ export class DatanodeMachine implements ListedDatanode {
   kill(): void {
     const threads = this.program?.threads ?? [];
     this.program = undefined;
+    for (const disk of this.disks) disk.inherited = new Set(disk.files.values());
     for (const thread of threads) thread.end();
   }
 

@@ -10,6 +10,8 @@ export class SimDisk extends SimulatedFileSystem {
   readonly device: string;
   /** How the disk responds to `SimFileCalls`. A failed disk refuses all calls, and a hung one completes none. */
   condition: 'good' | 'slow' | 'hung' | 'full' | 'failed' = 'good';
+  /** The files that an earlier run of the datanode has left. */
+  inherited: ReadonlySet<SimInode> = new Set();
 
   constructor(root: string, clock: Pick<Clock, 'nowMs'>, device: string = root) {
     super(root, clock, 'journaled');

@@ -1,0 +1,135 @@
+import type { Clock, Random, Timer } from '@rfs/base/env';
+import type { BlockId } from '@rfs/base/ids';
+import type { FileSystem } from '../disk/file-system.js';
+import { isOutOfSpace, isResourceExhausted } from '../disk/resource-exhaustion.js';
+import type { Volume } from '../volumes/volume.js';
+import { encodeLogRecord, type LogRecord, logSegmentPaths } from './format.js';
+import { LogSegment } from './segment.js';
+
+/** A checkpoint follows a record within this time. Linux has written most of the files back by then. */
+const CHECKPOINT_DELAY_MS = 60_000;
+
+export interface WriteAheadLogOptions {
+  readonly files: FileSystem;
+  readonly clock: Clock;
+  /** Its bytes must be unpredictable. */
+  readonly random: Random;
+  /** The size of each of the two segments. */
+  readonly segmentBytes: number;
+  /** Called when a checkpoint has failed. Its records stay valid. */
+  readonly failed: (error: Error) => void;
+}
+
+/**
+ * Makes a volume's small replicas durable with one sync for many (docs/contributing/power-loss.md#the-write-ahead-log).
+ * Records go to one segment, while a checkpoint syncs the file system and then clears the other. A valid record means that
+ * its replica is finalized and unchanged, so it must be cancelled before any change.
+ */
+export class WriteAheadLog {
+  private readonly volume: Volume;
+  private readonly options: WriteAheadLogOptions;
+  private active: LogSegment;
+  /** It is either unused, or waits for its checkpoint. */
+  private other: LogSegment;
+  /** The additions whose files are not in place yet. */
+  private readonly adding = new Set<Promise<unknown>>();
+  private checkpoint: Promise<void> | undefined;
+  /** True from a failed checkpoint until the timer allows the next attempt. */
+  private isBackingOff = false;
+  /** True after a sync of the file system has failed. A later one may succeed without the pages that were lost. */
+  private hasLostWrites = false;
+  private timer: Timer | undefined;
+  private readonly closing = new AbortController();
+
+  constructor(volume: Volume, options: WriteAheadLogOptions) {
+    const { files, random, segmentBytes } = options;
+    const [first, second] = logSegmentPaths(volume.directories);
+    this.volume = volume;
+    this.options = options;
+    this.active = new LogSegment(files, first!, random, segmentBytes);
+    this.other = new LogSegment(files, second!, random, segmentBytes);
+  }
+
+  has(blockId: BlockId): boolean {
+    return this.active.has(blockId) || this.other.has(blockId);
+  }
+
+  /**
+   * Makes a record durable, and then runs `install`, which must move the replica's files to `finalized`. Returns false,
+   * without running it, if the log or the disk is full. Throws the disk's other errors.
+   */
+  async add(record: LogRecord, install: () => Promise<void>): Promise<boolean> {
+    const pages = encodeLogRecord(record);
+    if (this.closing.signal.aborted) return false;
+    if (!this.active.hasRoomFor(pages)) this.beginCheckpoint();
+    if (!this.active.hasRoomFor(pages)) return false;
+    const adding = this.active.add(record.blockId, pages).then(
+      () => install().then(() => true),
+      (error: Error) => (isOutOfSpace(error) ? false : Promise.reject(error)),
+    );
+    this.adding.add(adding);
+    this.scheduleCheckpoint();
+    try {
+      return await adding;
+    } finally {
+      this.adding.delete(adding);
+    }
+  }
+
+  /** Durably removes the record of a block, if it has one. Throws the disk's error, after which the record stays. */
+  async cancel(blockId: BlockId): Promise<void> {
+    if (this.closing.signal.aborted) throw new Error(`the volume ${this.volume.directory} is closed`);
+    await [this.active, this.other].find((segment) => segment.has(blockId))?.cancel(blockId);
+  }
+
+  /** Stops the checkpoints, and closes the files. They stay for the next start. No `add` or `cancel` may be running. */
+  async close(): Promise<void> {
+    this.closing.abort();
+    this.timer?.cancel();
+    await this.checkpoint;
+    await Promise.all([this.active.close(), this.other.close()]);
+  }
+
+  /** Removes the files, unless a checkpoint has failed. The file system must have been synced after `close`. */
+  async remove(): Promise<void> {
+    if (this.hasLostWrites) return;
+    for (const path of logSegmentPaths(this.volume.directories)) await this.options.files.remove(path);
+  }
+
+  private scheduleCheckpoint(): void {
+    if (this.timer !== undefined || this.closing.signal.aborted) return;
+    this.timer = this.options.clock.setTimer(CHECKPOINT_DELAY_MS, () => {
+      this.timer = undefined;
+      this.isBackingOff = false;
+      this.beginCheckpoint();
+    });
+  }
+
+  private beginCheckpoint(): void {
+    if (this.checkpoint !== undefined || this.isBackingOff || this.hasLostWrites || this.volume.failure !== null)
+      return;
+    if (this.other.isUnused) [this.active, this.other] = [this.other, this.active];
+    if (this.other.isUnused) return;
+    this.checkpoint = this.syncAndClear(this.other)
+      .catch((error: Error) => {
+        this.isBackingOff = true;
+        if (!this.closing.signal.aborted) this.options.failed(error);
+      })
+      .finally(() => {
+        this.checkpoint = undefined;
+        if (!this.active.isUnused || !this.other.isUnused) this.scheduleCheckpoint();
+      });
+  }
+
+  private async syncAndClear(segment: LogSegment): Promise<void> {
+    const { signal } = this.closing;
+    await Promise.allSettled(this.adding);
+    try {
+      await this.options.files.syncFileSystem(this.volume.directory, signal);
+    } catch (error) {
+      this.hasLostWrites = !signal.aborted && !isResourceExhausted(error);
+      throw error;
+    }
+    await segment.clear();
+  }
+}

@@ -1,0 +1,126 @@
+import { dirname } from 'node:path';
+import type { Random } from '@rfs/base/env';
+import type { BlockId } from '@rfs/base/ids';
+import { syncOpenFile, writeFileRange } from '../content/integrity.js';
+import type { BlockFile, FileSystem } from '../disk/file-system.js';
+import { GroupCommit } from '../disk/group-commit.js';
+import { encodeLogHeader, LOG_KEY_BYTES, LOG_PAGE_BYTES } from './format.js';
+
+/** A segment's file grows in this many steps. PERF: a sync of allocated space needs no commit of the file system's journal. */
+const GROWTH_STEPS = 16;
+/** The disk serves its clients round-robin, and the log is one of them. */
+const LOG_IO_CLIENT = 'write-ahead log';
+
+type Change =
+  | { readonly kind: 'add'; readonly blockId: BlockId; readonly pages: Buffer }
+  | { readonly kind: 'cancel'; readonly blockId: BlockId }
+  | { readonly kind: 'clear' };
+
+/**
+ * One file of a write-ahead log. It is created for the first record. Each change resolves when it is durable, and all
+ * changes that wait share one sync. After an error, a record counts as present.
+ */
+export class LogSegment {
+  private readonly files: FileSystem;
+  private readonly path: string;
+  private readonly random: Random;
+  private readonly capacityBytes: number;
+  /** The position of each record that may be valid on disk. */
+  private readonly positions = new Map<BlockId, number>();
+  private readonly commits = new GroupCommit<null, Change>((_, changes) => this.commit(changes));
+  private file: BlockFile | undefined;
+  /** Undefined until the file has a durable name and header. */
+  private key: Uint8Array | undefined;
+  /** The ends of the records that were accepted, of those that were written, and of the file. */
+  private acceptedBytes = LOG_PAGE_BYTES;
+  private writtenBytes = LOG_PAGE_BYTES;
+  private fileBytes = LOG_PAGE_BYTES;
+
+  constructor(files: FileSystem, path: string, random: Random, capacityBytes: number) {
+    this.files = files;
+    this.path = path;
+    this.random = random;
+    this.capacityBytes = capacityBytes;
+  }
+
+  /** True if no record has been accepted since the last `clear`. */
+  get isUnused(): boolean {
+    return this.acceptedBytes === LOG_PAGE_BYTES;
+  }
+
+  has(blockId: BlockId): boolean {
+    return this.positions.has(blockId);
+  }
+
+  hasRoomFor(pages: Buffer): boolean {
+    return this.acceptedBytes + pages.length <= this.capacityBytes;
+  }
+
+  /** @param pages a record for which there is room. Its block must have no other record */
+  add(blockId: BlockId, pages: Buffer): Promise<void> {
+    this.acceptedBytes += pages.length;
+    return this.commits.add(null, { kind: 'add', blockId, pages });
+  }
+
+  /** Invalidates the record of a block by overwriting its first page, which needs no space. */
+  cancel(blockId: BlockId): Promise<void> {
+    return this.commits.add(null, { kind: 'cancel', blockId });
+  }
+
+  /** Invalidates all records by changing the key. No `add` may be running or begin until this has succeeded. */
+  async clear(): Promise<void> {
+    await this.commits.add(null, { kind: 'clear' });
+    this.acceptedBytes = LOG_PAGE_BYTES;
+  }
+
+  /** Closes the file, which stays on disk. No change may be running. */
+  async close(): Promise<void> {
+    const { file } = this;
+    this.file = undefined;
+    await file?.close();
+  }
+
+  private async commit(changes: readonly Change[]): Promise<void> {
+    if (changes.some(({ kind }) => kind === 'clear')) return this.writeNewKey();
+    const added = changes.filter((change) => change.kind === 'add');
+    const cancelled = changes.filter((change) => change.kind === 'cancel');
+    if (added.length > 0) await this.append(added);
+    for (const { blockId } of cancelled) {
+      const position = this.positions.get(blockId);
+      if (position !== undefined) await writeFileRange(this.file!, Buffer.alloc(LOG_PAGE_BYTES), position);
+    }
+    await syncOpenFile(this.file!, LOG_IO_CLIENT);
+    for (const { blockId } of cancelled) this.positions.delete(blockId);
+  }
+
+  private async append(records: readonly { readonly blockId: BlockId; readonly pages: Buffer }[]): Promise<void> {
+    if (this.key === undefined) await this.writeNewKey();
+    const bytes = Buffer.concat(records.map(({ pages }) => pages));
+    const start = this.writtenBytes;
+    // The file grows first, so that a full disk leaves no record behind.
+    if (start + bytes.length > this.fileBytes) await this.grow(start + bytes.length);
+    for (const { blockId, pages } of records) {
+      bytes.set(this.key!, this.writtenBytes - start);
+      this.positions.set(blockId, this.writtenBytes);
+      this.writtenBytes += pages.length;
+    }
+    await writeFileRange(this.file!, bytes, start);
+  }
+
+  private async grow(neededBytes: number): Promise<void> {
+    const endBytes = Math.min(this.capacityBytes, neededBytes + Math.floor(this.capacityBytes / GROWTH_STEPS));
+    await writeFileRange(this.file!, Buffer.alloc(endBytes - this.fileBytes), this.fileBytes);
+    this.fileBytes = endBytes;
+  }
+
+  private async writeNewKey(): Promise<void> {
+    const key = this.random.bytes(LOG_KEY_BYTES);
+    this.file ??= await this.files.open(this.path, 'create');
+    await writeFileRange(this.file, encodeLogHeader(key), 0);
+    await syncOpenFile(this.file, LOG_IO_CLIENT);
+    if (this.key === undefined) await this.files.syncDirectory(dirname(this.path));
+    this.key = key;
+    this.positions.clear();
+    this.writtenBytes = LOG_PAGE_BYTES;
+  }
+}
