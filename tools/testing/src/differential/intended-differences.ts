@@ -67,6 +67,13 @@ const WANTED_DIFFERENCES: readonly WantedDifference[] = [
     why: "Both refuse. rfs does not tell a user the name of another user's client.",
   },
   {
+    calls: /^complete$/,
+    here: /^LeaseExpiredException: .* is not the lease owner \(=another user:/,
+    there: /^{"result":true}$/,
+    why: "Apache lets a user close another user's file with that user's client name. In rfs, a lease belongs to its user.",
+    treesDiffer: true,
+  },
+  {
     calls: /^setQuota$/,
     here: /^(IllegalArgument|UnsupportedAction)Exception/,
     there: /^(FileNotFound|AccessControl|ParentNotDirectory|SnapshotAccessControl)Exception/,
