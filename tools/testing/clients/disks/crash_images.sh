@@ -2,7 +2,7 @@
 # crash_images.sh [IMAGES [JOINS [SEED]]]: records the writes and syncs of a namenode under load, and starts namenodes
 # on what power loss at random points may leave of its directory. Repeats this with planted bugs, which must be found. Also
 # kills a namenode, or cuts its power, while it fetches the state of another one. And it cuts the power of a datanode
-# after Puts over S3.
+# after Puts over S3, and while it replays its write-ahead log.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need gcc
 gcc -shared -fPIC -O1 -o "$work/record_disk.so" "$here/record_disk.c" -ldl

@@ -1,5 +1,5 @@
 /* Records what a program does to files; loaded with LD_PRELOAD. It appends every change below the directory RECORD_UNDER
-   to the file RECORD_TO, in order: writes with their data, truncations, creations, renames, deletions, and the beginning
+   to the file RECORD_TO, in order: writes with their data, truncations, creations, links, renames, deletions, and the beginning
    and end of each sync. From this, tools/testing/src/crash-images rebuilds the disk as power loss may leave it.
 
    Each change and its record are made under one lock, so the records have the order of the changes. A sync needs no
@@ -7,6 +7,8 @@
    before it is made, and a second record marks its end. Writes to mapped memory are not recorded (LMDB maps only its
    lock file for writing). Changes by system calls that are not listed below are not recorded either. So the reader of
    the record compares its end with the real directory.
+
+   Of the programs that this program starts, only calls of syncfs are recorded.
 
    With RECORD_KILL_AT=N the program is killed after its Nth record.
 
@@ -32,7 +34,8 @@
   static result (*next)(__VA_ARGS__); \
   if (next == NULL) next = (result (*)(__VA_ARGS__))dlsym(RTLD_NEXT, name)
 
-enum type { START = 1, OPEN, MAKE_DIRECTORY, WRITE, CUT, RENAME, REMOVE, SYNC_BEGINS, SYNC_ENDS, SYNCED_WRITE, SYNCED_WRITE_ENDS };
+enum type { START = 1, OPEN, MAKE_DIRECTORY, WRITE, CUT, RENAME, REMOVE, SYNC_BEGINS, SYNC_ENDS, SYNCED_WRITE, SYNCED_WRITE_ENDS,
+            SYNC_OF_ALL_BEGINS, LINK };
 
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static int record_to = -1;
@@ -86,14 +89,17 @@ __attribute__((constructor)) static void begin(void) {
   const char *to = getenv("RECORD_TO");
   if (under == NULL || to == NULL) fail("RECORD_UNDER and RECORD_TO are to be set");
   under_length = strlen(under);
-  const char *at = getenv("RECORD_KILL_AT");
-  if (at != NULL) kill_at = atol(at);
   int (*next)(const char *, int, ...) = (int (*)(const char *, int, ...))dlsym(RTLD_NEXT, "open");
   record_to = next(to, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0644);
   if (record_to < 0) fail(to);
+  if (getenv("RECORD_HAS_PARENT") != NULL) {
+    under = NULL;
+    return;
+  }
+  setenv("RECORD_HAS_PARENT", "1", 1);
+  const char *at = getenv("RECORD_KILL_AT");
+  if (at != NULL) kill_at = atol(at);
   append(START, 0, 0, NULL, 0, 0);
-  /* Programs that this program starts are not recorded. */
-  unsetenv("LD_PRELOAD");
 }
 
 static int is_ours(const char *path) {
@@ -248,6 +254,16 @@ PWRITEVS(pwritev64)
 SYNCS(fsync)
 SYNCS(fdatasync)
 
+/* The number differs from those of other processes. */
+int syncfs(int fd) {
+  NEXT(int, "syncfs", int);
+  uint64_t number = (uint64_t)getpid() << 24;
+  append(SYNC_OF_ALL_BEGINS, 0, number, NULL, 0, 0);
+  int result = next(fd);
+  if (result == 0) append(SYNC_ENDS, 0, number, NULL, 0, 0);
+  return result;
+}
+
 #define CUTS(name) \
   int name(int fd, off_t length) { \
     NEXT(int, #name, int, off_t); \
@@ -264,16 +280,19 @@ SYNCS(fdatasync)
 CUTS(ftruncate)
 CUTS(ftruncate64)
 
-int rename(const char *from, const char *to) {
-  NEXT(int, "rename", const char *, const char *);
-  if (!is_ours(from) && !is_ours(to)) return next(from, to);
-  pthread_mutex_lock(&lock);
-  int result = next(from, to), error = errno;
-  if (result == 0) append_text(RENAME, 0, from, to);
-  pthread_mutex_unlock(&lock);
-  errno = error;
-  return result;
-}
+#define NAMES(name, type) \
+  int name(const char *from, const char *to) { \
+    NEXT(int, #name, const char *, const char *); \
+    if (!is_ours(from) && !is_ours(to)) return next(from, to); \
+    pthread_mutex_lock(&lock); \
+    int result = next(from, to), error = errno; \
+    if (result == 0) append_text(type, 0, from, to); \
+    pthread_mutex_unlock(&lock); \
+    errno = error; \
+    return result; \
+  }
+NAMES(rename, RENAME)
+NAMES(link, LINK)
 
 #define CHANGES(name, type) \
   int name(const char *path) { \

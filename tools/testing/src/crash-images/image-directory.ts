@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Random } from '@rfs/base/env';
 import type { PowerLossModel } from './power-loss-model.js';
-import type { RecordedDirectory } from './recorded-directory.js';
+import { RecordedDirectory } from './recorded-directory.js';
 import type { RecordedDisk } from './recorded-disk.js';
 import { RecordedFile } from './recorded-file.js';
 
@@ -19,6 +19,18 @@ export function writeCrashImage(
     if (node instanceof RecordedFile) writeFileSync(below, node.afterPowerLoss(random, survival));
     else writeCrashImage(below, node, random, survival);
   }
+}
+
+/** Gives an empty `directory` the content of the real directory `path`, all of it durable. */
+export function loadDurableImage(path: string, directory: RecordedDirectory): void {
+  for (const entry of readdirSync(path, { withFileTypes: true })) {
+    const node = entry.isDirectory() ? new RecordedDirectory() : new RecordedFile();
+    if (node instanceof RecordedFile) node.write(0, readFileSync(join(path, entry.name)));
+    else loadDurableImage(join(path, entry.name), node);
+    node.synced(node.position);
+    directory.add(entry.name, node);
+  }
+  directory.synced(directory.position);
 }
 
 /**

@@ -14,6 +14,8 @@ const Type = {
   syncEnds: 9,
   syncedWrite: 10,
   syncedWriteEnds: 11,
+  syncOfAllBegins: 12,
+  link: 13,
 } as const;
 
 const RARE: ReadonlySet<number> = new Set([
@@ -24,6 +26,9 @@ const RARE: ReadonlySet<number> = new Set([
   Type.rename,
   Type.remove,
 ]);
+
+/** The path for which `forgets` leaves out the syncs of the whole file system. */
+export const WHOLE_FILE_SYSTEM = '*';
 
 /** After the length: type, handle and number. */
 const HEAD_BYTES = 17;
@@ -50,7 +55,7 @@ export class RecordedDisk {
   private readonly forgets: (path: string) => boolean;
   private readonly open = new Map<number, RecordedFileOrDirectory | null>();
   private readonly paths = new Map<number, string>();
-  private readonly syncs = new Map<number, Sync>();
+  private readonly syncs = new Map<number, readonly Sync[]>();
 
   /**
    * @param under the path of the directory that was recorded
@@ -109,18 +114,22 @@ export class RecordedDisk {
       case Type.rename:
         this.renamed(...(texts(rest) as [string, string]));
         break;
+      case Type.link:
+        this.linked(...(texts(rest) as [string, string]));
+        break;
       case Type.remove:
         this.parentOf(texts(rest)[0] as string, (directory, name) => directory.remove(name));
         break;
       case Type.syncBegins:
         this.syncBegins(handle, number);
         break;
-      case Type.syncEnds: {
-        const sync = this.syncs.get(number);
-        this.syncs.delete(number);
-        sync?.node.synced(sync.position);
+      case Type.syncOfAllBegins:
+        if (!this.forgets(WHOLE_FILE_SYSTEM)) this.syncs.set(number, syncsOfTree(this.root));
         break;
-      }
+      case Type.syncEnds:
+        for (const { node, position } of this.syncs.get(number) ?? []) node.synced(position);
+        this.syncs.delete(number);
+        break;
       case Type.syncedWrite:
         this.fileOf(handle)?.write(Number(rest.readBigInt64LE(0)), rest.subarray(8), number);
         break;
@@ -160,9 +169,15 @@ export class RecordedDisk {
     });
   }
 
+  private linked(from: string, to: string): void {
+    this.parentOf(from, (directory, name) => {
+      this.parentOf(to, (other, newName) => other.add(newName, directory.current().get(name) as RecordedFile));
+    });
+  }
+
   private syncBegins(handle: number, number: number): void {
     const node = this.open.get(handle);
-    if (node && !this.isForgotten(handle)) this.syncs.set(number, { node, position: node.position });
+    if (node && !this.isForgotten(handle)) this.syncs.set(number, [{ node, position: node.position }]);
   }
 
   private isForgotten(handle: number): boolean {
@@ -187,6 +202,11 @@ export class RecordedDisk {
     if (last === undefined || !(directory instanceof RecordedDirectory)) throw new Error(`${path} has no directory`);
     action(directory, last);
   }
+}
+
+function syncsOfTree(node: RecordedFileOrDirectory): Sync[] {
+  const children = node instanceof RecordedDirectory ? [...node.current().values()] : [];
+  return [{ node, position: node.position }, ...children.flatMap(syncsOfTree)];
 }
 
 function texts(bytes: Buffer): string[] {

@@ -1,12 +1,13 @@
-import { mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Random } from '@rfs/base/env';
 import { seededRandom } from '@rfs/base/system';
 import { type ClusterDescription, DaemonProcess, dfsClientOf, ProcessCluster, until } from '../cluster/index.js';
 import { curl, curlS3SigningArgs } from '../load/index.js';
-import { diffRecordedDirectory, writeCrashImage } from './image-directory.js';
+import { diffRecordedDirectory, loadDurableImage, writeCrashImage } from './image-directory.js';
 import type { PowerLossCheckOptions } from './power-loss.js';
 import { LOSE_UNSYNCED_WRITES, randomPowerLossModel } from './power-loss-model.js';
-import { RecordedDisk } from './recorded-disk.js';
+import { RecordedDisk, WHOLE_FILE_SYSTEM } from './recorded-disk.js';
 import { diskRecorderEnvironment } from './recorder.js';
 import { printCheckResult } from './report.js';
 
@@ -16,10 +17,34 @@ const ROUNDS = 14;
 /** The namenode computes the time of a report from a monotonic clock. */
 const CLOCK_JITTER_MS = 100;
 const SETTINGS = ['dfs.replication=1', 'dfs.client.retry.window.base=10', 'dfs.heartbeat.interval=1'];
+/** Two thirds of the objects go through the write-ahead log, whose only checkpoint comes well before the last round. */
+const DATANODE_SETTINGS = [
+  'rfs.datanode.write-ahead-log.replica-size=64k',
+  'rfs.datanode.write-ahead-log.segment-size=4m',
+];
+
+/** The record of a datanode, from its start until it was killed. */
+interface Recording {
+  readonly disk: string;
+  readonly record: Buffer;
+  /** A copy of the directory before the start. */
+  readonly before: string;
+}
+
+/** How an image is made of a recording. */
+interface PowerCut {
+  /** The position in the record. The default is its end. */
+  readonly at?: number;
+  /** True to lose everything that is not synced. */
+  readonly isWorst?: boolean;
+  /** Plants a bug, as in {@link RecordedDisk}. */
+  readonly forgets?: (path: string) => boolean;
+}
 
 /**
- * Replaces objects again and again, and cuts the power of the datanode when the last Put is acknowledged. The newest content of
- * each object must be on every image. The namenode keeps running: `power-loss.ts` shows that it loses nothing.
+ * Replaces objects again and again, and cuts the power of the datanode when the last Put is acknowledged. Then cuts it again
+ * while the datanode replays its write-ahead log. The newest content of each object must be on every image. The namenode
+ * keeps running: `power-loss.ts` shows that it loses nothing.
  */
 export async function checkS3PutDurability({
   recorder,
@@ -28,42 +53,71 @@ export async function checkS3PutDurability({
   count,
   seed,
 }: PowerLossCheckOptions): Promise<void> {
-  const settings = SETTINGS.flatMap((setting) => ['-D', setting]);
-  const cluster = await ProcessCluster.start('--datanodes', '0', '--s3', '--no-flight', ...settings);
+  const cluster = await ProcessCluster.start('--datanodes', '0', '--s3', '--no-flight', ...asFlags(SETTINGS));
   const store = new ObjectStore(cluster, seed);
-  try {
-    const [disk, recordPath] = [join(work, 'datanode'), join(work, 'datanode-record')];
-    mkdirSync(disk);
-    await store.withDatanode(disk, diskRecorderEnvironment({ recorder, disk, record: recordPath }), () => store.fill());
-    const record = readFileSync(recordPath);
-    const check = async (name: string, forgets?: (path: string) => boolean): Promise<string[]> => {
-      const recorded = new RecordedDisk(record, disk, forgets);
-      recorded.advance(record.length);
-      const [path, random] = [join(images, `puts-${name}`), seededRandom(`${seed}/${name}`)];
-      const isWorst = name === '1' || forgets !== undefined;
-      writeCrashImage(path, recorded.root, random, isWorst ? LOSE_UNSYNCED_WRITES : randomPowerLossModel(random));
-      const wrong = [
-        ...diffRecordedDirectory(disk, recorded.root),
-        ...(await store.withDatanode(path, {}, () => store.wrongObjects())),
-      ];
-      if (wrong.length === 0 || forgets !== undefined) rmSync(path, { recursive: true });
-      return wrong.map((what) => `${path}: ${what}`);
-    };
+  const random = seededRandom(`${seed}/cuts`);
+  const record = async (disk: string, steps: () => Promise<unknown>): Promise<Recording> => {
+    cpSync(disk, `${disk}-before`, { recursive: true });
+    await store.withDatanode(disk, diskRecorderEnvironment({ recorder, disk, record: `${disk}-record` }), steps);
+    return { disk, record: readFileSync(`${disk}-record`), before: `${disk}-before` };
+  };
+  let made = 0;
+  const check = async (recording: Recording, cut: PowerCut): Promise<string[]> => {
+    const path = join(images, `puts-${++made}`);
+    const wrong = [
+      ...writeImage(path, recording, cut, random),
+      ...(await store.withDatanode(path, {}, () => store.wrongObjects())),
+    ];
+    if (wrong.length === 0 || cut.forgets !== undefined) rmSync(path, { recursive: true });
+    return wrong.map((what) => `${path}: ${what}`);
+  };
+  const checkAll = async (title: string, recording: Recording, cuts: readonly PowerCut[]): Promise<void> => {
     const wrong: string[] = [];
-    for (let image = 1; image <= count && wrong.length === 0; image++) wrong.push(...(await check(String(image))));
-    printCheckResult(
-      `${count} images of a datanode after ${KEYS * ROUNDS} Puts: each object has its newest content`,
-      wrong,
-    );
-    // This comes last, because the namenode then knows the replicas as corrupt.
-    const lost = await check('planted', (path) => path.includes('/blk_'));
-    printCheckResult(
-      `planted: syncs of replicas do nothing: ${lost.length} objects are lost`,
-      lost.length > 0 ? [] : ['it was not found'],
-    );
+    for (const cut of cuts) if (wrong.length === 0) wrong.push(...(await check(recording, cut)));
+    printCheckResult(`${cuts.length} images of a datanode ${title}: each object has its newest content`, wrong);
+  };
+  try {
+    const [disk, torn] = [join(work, 'datanode'), join(work, 'torn')];
+    mkdirSync(disk);
+    const puts = await record(disk, () => store.fill());
+    const afterPuts = Array.from({ length: count }, (_, at) => ({ isWorst: at === 0 }));
+    await checkAll(`after ${KEYS * ROUNDS} Puts`, puts, afterPuts);
+    writeImage(torn, puts, { isWorst: true }, random);
+    const replay = await record(torn, () => store.wrongObjects());
+    const ends = Array.from(RecordedDisk.boundaries(replay.record), ({ end }) => end);
+    const duringReplay = Array.from({ length: count }, () => ({ at: ends[random.below(ends.length)]! }));
+    await checkAll('during the replay of its log', replay, [...duringReplay, { isWorst: true }]);
+    const planted = [
+      ['syncs of the log do nothing', puts, (path: string) => path.includes('/rfs-log-')],
+      ['the sync of a checkpoint does nothing', puts, (path: string) => path === WHOLE_FILE_SYSTEM],
+      ['the sync after a replay does nothing', replay, (path: string) => path === WHOLE_FILE_SYSTEM],
+      ['syncs of replicas do nothing', puts, (path: string) => path.includes('/blk_')],
+    ] as const;
+    for (const [at, [bug, recording, forgets]] of planted.entries()) {
+      // An earlier bug's loss must not count for this one.
+      const remains = at === 0 ? [] : await check(puts, { isWorst: true });
+      const lost = await check(recording, { isWorst: true, forgets });
+      printCheckResult(
+        `planted: ${bug}: ${lost.length} objects are lost`,
+        lost.length > 0 ? remains : ['it was not found'],
+      );
+    }
   } finally {
     await cluster.stop();
   }
+}
+
+/** Writes what a power cut leaves to the new directory `path`. Returns the faults of the recording itself. */
+function writeImage(path: string, { disk, record, before }: Recording, cut: PowerCut, random: Random): string[] {
+  const recorded = new RecordedDisk(record, disk, cut.forgets);
+  loadDurableImage(before, recorded.root);
+  recorded.advance(cut.at ?? record.length);
+  writeCrashImage(path, recorded.root, random, cut.isWorst ? LOSE_UNSYNCED_WRITES : randomPowerLossModel(random));
+  return cut.at === undefined ? diffRecordedDirectory(disk, recorded.root) : [];
+}
+
+function asFlags(settings: readonly string[]): string[] {
+  return settings.flatMap((setting) => ['-D', setting]);
 }
 
 class ObjectStore {
@@ -79,7 +133,14 @@ class ObjectStore {
   /** Runs `steps` while a datanode serves the directory, and kills it then. */
   async withDatanode<T>(disk: string, environment: Record<string, string>, steps: () => Promise<T>): Promise<T> {
     const ports = ['--address', '--ipc-address', '--http-address'].flatMap((flag) => [flag, '127.0.0.1:0']);
-    const words = ['--conf', this.cluster.description.conf, '--data-dir', join(disk, 'data'), ...ports];
+    const words = [
+      '--conf',
+      this.cluster.description.conf,
+      '--data-dir',
+      join(disk, 'data'),
+      ...ports,
+      ...asFlags(DATANODE_SETTINGS),
+    ];
     const client = dfsClientOf(this.cluster);
     const reportedMs = async () => (await client.datanodeReport())[0]?.lastBlockReportTime ?? 0;
     const beforeMs = await reportedMs();
@@ -100,9 +161,10 @@ class ObjectStore {
     const random = seededRandom(this.seed);
     await this.send('PUT', '');
     for (let round = 0; round < ROUNDS; round++) {
-      for (let key = 0; key < KEYS; key++)
-        this.contents.set(`/${key}`, Buffer.from(random.bytes(1 + random.below(100_000))));
-      await Promise.all([...this.contents].map(([key, bytes]) => this.send('PUT', key, bytes)));
+      // One object of each round is never replaced.
+      const keys = Array.from({ length: KEYS }, (_, at) => (at === 0 ? `/round${round}` : `/${at}`));
+      for (const key of keys) this.contents.set(key, Buffer.from(random.bytes(1 + random.below(100_000))));
+      await Promise.all(keys.map((key) => this.send('PUT', key, this.contents.get(key))));
     }
   }
 

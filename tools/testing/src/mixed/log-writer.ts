@@ -50,7 +50,7 @@ export class LogWriter {
       this.written = this.checked('a read after the end of a stream', await run.read(path));
       this.flushedBytes = this.written.length;
     }
-    run.model.set(path, this.written, 0);
+    run.model.files.set(path, this.written);
   }
 
   private async stream(shouldContinue: () => boolean): Promise<void> {

@@ -19,7 +19,7 @@ import { WorkloadUser } from './user.js';
 const STEPS = 100;
 /** The number of logs that are open at a time. */
 const LOGS = 2;
-/** The most operations before a power cut. The disks are synced before one of them. */
+/** The most operations before a power cut. */
 const STEPS_TO_CUT = 24;
 
 const [seed = '', rounds = '', directory = '', webLogin = '', mounted = '', ...java] = process.argv.slice(2);
@@ -73,11 +73,7 @@ async function playRoundWithPowerCut(round: number): Promise<void> {
     while (!run.isAfterPowerCut) await runRandomAdminCommand(run, operator);
   })();
   const steps = STEPS_TO_CUT / 2 + choices.below(STEPS_TO_CUT / 2);
-  const syncStep = choices.below(steps);
-  for (let step = 0; step < steps; step++) {
-    if (step === syncStep) power.syncDisks();
-    await user.step();
-  }
+  for (let step = 0; step < steps; step++) await user.step();
   const using = async () => {
     while (!run.isAfterPowerCut) await user.step();
   };

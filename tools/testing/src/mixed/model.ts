@@ -51,8 +51,6 @@ export class ExpectedFileSystem {
   /** The content of each file by its path, also of those in snapshots. */
   readonly files = new Map<string, Buffer>();
   readonly snapshots: string[] = [];
-  /** How many bytes of a content must survive a power loss; by default none. A rename or a snapshot keeps the buffer. */
-  private readonly durable = new WeakMap<Buffer, number>();
 
   /** The paths of the files outside snapshots. */
   get current(): string[] {
@@ -61,23 +59,6 @@ export class ExpectedFileSystem {
 
   bytesOf(path: string): Buffer {
     return this.files.get(path) as Buffer;
-  }
-
-  /** Gives a file a content, whose first `durableBytes` must survive a power loss. */
-  set(path: string, bytes: Buffer, durableBytes: number): void {
-    const content = bytes.subarray();
-    this.files.set(path, content);
-    this.durable.set(content, Math.min(durableBytes, content.length));
-  }
-
-  durableBytesOf(path: string): number {
-    const content = this.files.get(path);
-    return (content && this.durable.get(content)) ?? 0;
-  }
-
-  /** All disks were synced. */
-  markDurable(): void {
-    for (const content of this.files.values()) this.durable.set(content, content.length);
   }
 
   addSnapshot(name: string): void {

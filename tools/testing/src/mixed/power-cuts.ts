@@ -2,10 +2,9 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Random } from '@rfs/base/env';
-import type { LossReport } from '@rfs/base/loss-report';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import { isProcessAlive, killHard, resumeProcess, runRfs, suspendProcess, until } from '../cluster/index.js';
-import { assertSameBytes, isInSnapshot, pick, SNAPSHOTTABLE_DIRECTORY_PATH, WorkloadCheckError } from './model.js';
+import { assertSameBytes, pick } from './model.js';
 import type { MixedWorkloadContext } from './run.js';
 
 /** The shutdown ioctl of ext4 and XFS, with NOLOGFLUSH: nothing more reaches the devices, neither data nor the journal. */
@@ -29,12 +28,6 @@ export class PowerCutInjector {
     this.run = run;
     this.random = random;
     this.supervisorPid = supervisorPid;
-  }
-
-  /** Makes all files durable, as half a minute without writes does. */
-  syncDisks(): void {
-    execFileSync('sync', ['-f', ...this.run.daemons.datanodes.map(({ dir }) => dir)]);
-    this.run.model.markDurable();
   }
 
   /** Cuts the power, and brings the cluster back as an operator would, up to the end of safe mode. */
@@ -68,9 +61,8 @@ export class PowerCutInjector {
   async check(): Promise<void> {
     const { run } = this;
     const { model, interrupted } = run;
-    await this.checkDurableBytes();
-    await this.deleteDamagedSnapshots();
-    const listed = await this.salvage();
+    await this.checkClosedFiles();
+    await this.salvage();
     run.isAfterPowerCut = false;
     run.interrupted = undefined;
     await run.awaitTruncate();
@@ -78,7 +70,7 @@ export class PowerCutInjector {
       const { path, whole, durableBytes } = interrupted;
       const got = await this.recovered(path);
       const before = model.files.get(path);
-      const isUnchanged = got === undefined ? before === undefined : this.mayBeLeftOf(path, got);
+      const isUnchanged = got === undefined ? before === undefined : before?.equals(got) === true;
       if (!isUnchanged || (got?.length ?? 0) < durableBytes) {
         assertSameBytes(
           'an interrupted write',
@@ -87,22 +79,10 @@ export class PowerCutInjector {
           whole.subarray(0, Math.max(durableBytes, got?.length ?? 0)),
         );
       }
-      if (got !== undefined) model.set(path, got, 0);
+      if (got !== undefined) model.files.set(path, got);
     }
-    for (const path of model.current) {
-      const [got, wanted] = [await run.read(path), model.bytesOf(path)];
-      assertSameBytes(
-        'a read after a power cut',
-        path,
-        got,
-        wanted.subarray(0, Math.max(model.durableBytesOf(path), got.length)),
-      );
-      if (got.length === wanted.length) continue;
-      if (!listed.has(path))
-        throw new WorkloadCheckError(`${path} has ${got.length} of ${wanted.length} bytes, and was not listed`);
-      run.note('unsynced tail lost', `${path}: ${got.length} of ${wanted.length} bytes are left`);
-      model.set(path, got, model.durableBytesOf(path));
-    }
+    for (const path of model.current)
+      assertSameBytes('a read after a salvage', path, await run.read(path), model.bytesOf(path));
   }
 
   private async reboot(directory: string): Promise<void> {
@@ -133,45 +113,30 @@ export class PowerCutInjector {
     });
   }
 
-  /** The durable bytes of each closed file must become readable without any repair by the operator. */
-  private async checkDurableBytes(): Promise<void> {
+  /** Each closed file must become readable without any repair by the operator. */
+  private async checkClosedFiles(): Promise<void> {
     const { run } = this;
-    for (const [path, bytes] of run.model.files) {
-      const wanted = bytes.subarray(0, run.model.durableBytesOf(path));
+    for (const [path, wanted] of run.model.files) {
       if (wanted.length === 0 || path === run.interrupted?.path) continue;
       const got = Buffer.alloc(wanted.length);
       await run.eventually(async () => {
         const count = await (await run.dfs.open(path)).read(0, got);
-        return count === got.length ? undefined : `${path} has ${count} of ${got.length} durable bytes`;
+        return count === got.length ? undefined : `${path} has ${count} of ${got.length} bytes`;
       });
-      assertSameBytes('a read of durable bytes', path, got, wanted);
+      assertSameBytes('a read after a power cut', path, got, wanted);
     }
   }
 
-  /** A snapshot cannot be salvaged, so one with unsynced bytes may have to go. */
-  private async deleteDamagedSnapshots(): Promise<void> {
-    const { dfs, model } = this.run;
-    for (const name of [...model.snapshots]) {
-      const paths = [...model.files.keys()].filter((path) => isInSnapshot(path) && path.includes(`/${name}/`));
-      if (paths.every((path) => model.durableBytesOf(path) === model.bytesOf(path).length)) continue;
-      await dfs.snapshots.remove(SNAPSHOTTABLE_DIRECTORY_PATH, name);
-      model.removeSnapshot(name);
-    }
-  }
-
-  /** Returns the paths that `rfs fsck -salvage` has listed. It is repeated if a tiering rule gets in its way. */
-  private async salvage(): Promise<Set<string>> {
-    const listed = new Set<string>();
+  /** Runs `rfs fsck -salvage`. It is repeated if a tiering rule gets in its way. */
+  private async salvage(): Promise<void> {
     await this.run.eventually(async () => {
       await this.run.dfs.delete('/lost+found', true);
       const { code, out, err } = await runRfs(['fsck', '/', '-salvage', '--json']);
       if (out === '') return err;
-      const { losses, skipped } = JSON.parse(out) as LossReport & { skipped: { path: string }[] };
-      for (const { path } of losses) listed.add(path);
+      const { skipped } = JSON.parse(out) as { skipped: { path: string }[] };
       for (const { path } of skipped) await runRfs(['debug', 'recoverLease', '-path', path]);
       return code === 0 ? undefined : out;
     });
-    return listed;
   }
 
   /** The content of a file after its lease recovery; undefined if it does not exist. */
@@ -181,13 +146,5 @@ export class PowerCutInjector {
     await run.recoverLease(path);
     await this.salvage();
     return run.read(path);
-  }
-
-  /** True when `got` is what a power loss may leave of the file in the model. */
-  private mayBeLeftOf(path: string, got: Buffer): boolean {
-    const { model } = this.run;
-    return (
-      got.length >= model.durableBytesOf(path) && model.files.get(path)?.subarray(0, got.length).equals(got) === true
-    );
   }
 }

@@ -8,8 +8,6 @@ import type { MixedWorkloadContext } from './run.js';
 /** A way to the files other than the project's client. Each method throws when its call fails. */
 export interface FileAccessAdapter {
   readonly name: string;
-  /** True when the bytes that it has written survive a power loss. */
-  readonly isDurable?: boolean;
   read(path: string): Promise<Buffer>;
   /** Creates the file, or replaces it. */
   write(path: string, bytes: Buffer): Promise<unknown>;
@@ -67,7 +65,6 @@ export function s3Adapter(endpoint: string, key: string): FileAccessAdapter {
   const signed = curlS3SigningArgs(key);
   return {
     name: 'S3',
-    isDurable: true,
     read: (path) => curl([...signed, endpoint + path]),
     write: (path, bytes) => curl([...signed, '--request', 'PUT', endpoint + path], bytes),
     lengthOf: async (path) =>
@@ -84,7 +81,6 @@ export function mountAdapter(directory: string): FileAccessAdapter {
   };
   return {
     name: 'the mount',
-    isDurable: true,
     read: (path) => readFile(local(path)),
     write: (path, bytes) => writeFile(local(path), bytes),
     append: (path, bytes) => appendFile(local(path), bytes),

@@ -4,7 +4,6 @@ import { FailureError } from '@rfs/base/failure';
 import type { DfsInputStream, DfsOutputStream } from '@rfs/client/dfs';
 import {
   assertSameBytes,
-  BLOCK_BYTES,
   pick,
   REPLICATION_FACTORS,
   randomBoundaryLength,
@@ -36,8 +35,11 @@ interface Outcomes {
   readonly certainBytes: number;
   /** So many of them survive a power loss, even if the write fails. */
   readonly durableBytes: number;
-  /** True when all of them survive a power loss once the write has succeeded. */
-  readonly isDurable: boolean;
+}
+
+/** The outcomes of a write of `bytes` behind `before`. */
+function extending(before: Buffer, bytes: Buffer): Outcomes {
+  return { whole: Buffer.concat([before, bytes]), certainBytes: before.length, durableBytes: before.length };
 }
 
 /** Changes and reads files, one call at a time, and keeps the model. Each operation gets the path of some file. */
@@ -110,8 +112,8 @@ export class WorkloadUser {
     return this.writeWith(pick(this.random, this.protocols), path, bytes);
   }
 
-  private writeWith({ name, write, isDurable = false }: FileAccessAdapter, path: string, bytes: Buffer): Promise<void> {
-    return this.change(`write by ${name}`, path, { whole: bytes, certainBytes: 0, durableBytes: 0, isDurable }, () =>
+  private writeWith({ name, write }: FileAccessAdapter, path: string, bytes: Buffer): Promise<void> {
+    return this.change(`write by ${name}`, path, { whole: bytes, certainBytes: 0, durableBytes: 0 }, () =>
       write(path, bytes),
     );
   }
@@ -122,22 +124,15 @@ export class WorkloadUser {
     const [before, bytes] = [this.run.model.bytesOf(path), this.appendix()];
     const offset = this.random.below(before.length + 1);
     const whole = Buffer.concat([before.subarray(0, offset), bytes, before.subarray(offset + bytes.length)]);
-    // A patch at the end is an append, which syncs only what it writes.
-    const { isDurable } = this.extending(path, before, bytes, true);
-    await this.change(`patch by ${name}`, path, { whole, certainBytes: 0, durableBytes: 0, isDurable }, () =>
+    await this.change(`patch by ${name}`, path, { whole, certainBytes: 0, durableBytes: 0 }, () =>
       patch(path, offset, bytes),
     );
   }
 
-  private async appendBy(
-    path: string,
-    { name, append, isDurable = false } = pick(this.random, this.protocols),
-  ): Promise<void> {
+  private async appendBy(path: string, { name, append } = pick(this.random, this.protocols)): Promise<void> {
     if (append === undefined) return;
     const [before, bytes] = [this.run.model.bytesOf(path), this.appendix()];
-    await this.change(`append by ${name}`, path, this.extending(path, before, bytes, isDurable), () =>
-      append(path, bytes),
-    );
+    await this.change(`append by ${name}`, path, extending(before, bytes), () => append(path, bytes));
   }
 
   private async truncate(path: string): Promise<void> {
@@ -154,7 +149,7 @@ export class WorkloadUser {
         return sleep(1000).then(attempt);
       });
     await attempt();
-    model.set(path, bytes.subarray(0, length), model.durableBytesOf(path));
+    model.files.set(path, bytes.subarray(0, length));
     this.run.note('truncate', `${path} to ${length}`);
     this.run.truncating = path;
     await this.run.awaitTruncate();
@@ -166,8 +161,7 @@ export class WorkloadUser {
     if (siblings.length === 0) return;
     const source = pick(this.random, siblings);
     await dfs.concat(path, [source]);
-    const { whole, durableBytes, isDurable } = this.extending(path, model.bytesOf(path), model.bytesOf(source), true);
-    model.set(path, whole, durableBytes + (isDurable ? model.durableBytesOf(source) : 0));
+    model.files.set(path, Buffer.concat([model.bytesOf(path), model.bytesOf(source)]));
     model.files.delete(source);
     this.run.note('concat', `${path} ${source}`);
   }
@@ -232,13 +226,6 @@ export class WorkloadUser {
     this.run.note('read of an old stream', old.path);
   }
 
-  /** The outcomes of a write of `bytes` behind `before`. */
-  private extending(path: string, before: Buffer, bytes: Buffer, isSynced: boolean): Outcomes {
-    const durableBytes = Math.min(before.length, this.run.model.durableBytesOf(path));
-    const isDurable = isSynced && durableBytes === before.length;
-    return { whole: Buffer.concat([before, bytes]), certainBytes: before.length, durableBytes, isDurable };
-  }
-
   /** Writes with the project's client: with or without SYNC_BLOCK, hflush or hsync, and sometimes without a close. */
   private fill(
     what: string,
@@ -249,7 +236,7 @@ export class WorkloadUser {
   ): Promise<void> {
     const { random } = this;
     const syncBlocks = random.below(3) === 0;
-    const outcomes = { ...this.extending(path, before, bytes, syncBlocks) };
+    const outcomes = { ...extending(before, bytes) };
     return this.change(what, path, outcomes, async () => {
       const out = await open(syncBlocks);
       try {
@@ -258,12 +245,10 @@ export class WorkloadUser {
         if (random.below(2) === 0) {
           const syncs = random.below(2) === 0;
           await (syncs ? out.hsync() : out.hflush());
-          // As in HDFS, a flush promises nothing for a striped file, and hsync reaches only the current block.
+          // As in HDFS, a flush promises nothing for a striped file.
           const isPromised = !(await this.isStriped(path));
-          const isContiguous =
-            outcomes.durableBytes === before.length && (syncBlocks || before.length + first < BLOCK_BYTES);
           if (isPromised) outcomes.certainBytes += first;
-          if (isPromised && syncs && isContiguous) outcomes.durableBytes += first;
+          if (isPromised && syncs) outcomes.durableBytes += first;
           await sleep(random.below(1000));
         }
         await out.write(bytes.subarray(first));
@@ -282,7 +267,7 @@ export class WorkloadUser {
     const before = run.model.files.get(path);
     try {
       await write();
-      run.model.set(path, outcomes.whole, outcomes.isDurable ? outcomes.whole.length : outcomes.durableBytes);
+      run.model.files.set(path, outcomes.whole);
       return run.note(what, `${path}, ${outcomes.whole.length} bytes`);
     } catch (error) {
       run.note(`${what} failed`, `${path}: ${errorFirstLine(error)}`);
@@ -307,7 +292,7 @@ export class WorkloadUser {
     const prefix = outcomes.whole.subarray(0, Math.max(outcomes.certainBytes, got.length));
     const isUntouched = before?.equals(got) === true && outcomes.certainBytes === 0;
     if (!isUntouched) assertSameBytes('a read after lease recovery', path, got, prefix);
-    if (!isUntouched) run.model.set(path, got, outcomes.durableBytes);
+    if (!isUntouched) run.model.files.set(path, got);
   }
 
   /** Often the content of another file, so that there is something to deduplicate. Sometimes it replaces that file. */
