@@ -1,5 +1,6 @@
 import { requiredDatanodeCount } from '@rfs/protocol/erasure-coding';
 import { SIM_EC_POLICY } from '../../model/model-block-groups.js';
+import { blockManagerConfigOf } from '../../settings.js';
 import { NO_LINK_FAULTS } from '../../world/network.js';
 import type { SimProcess } from '../../world/process.js';
 import type { DatanodeMachine } from '../machines/datanode.js';
@@ -8,6 +9,8 @@ import type { Ledger, LedgerFile } from './ledger.js';
 
 /** A client's retries outlast this much trouble of the namenodes. */
 const TOLERATED_OUTAGE_MS = 20_000;
+/** A heartbeat has the free space that an earlier one has measured. A changed list of hosts is read in this time too. */
+const NOTICE_HEARTBEATS = 3;
 
 /** Says whether the faults since the beginning of an operation were within the guarantees, so that it must succeed. */
 export interface FaultWindow {
@@ -26,6 +29,7 @@ export class ProgressChecker {
   /** The endpoints of all machines. */
   private readonly endpoints: () => readonly number[];
   private readonly troubledMs = new Map<DatanodeMachine | SimProcess | 'namenodes' | 'safe mode', number>();
+  private readonly unavailableMs = new Map<DatanodeMachine, number>();
   /** The total time for which the namenodes have been in trouble. */
   private outageMs = 0;
   private observedMs = 0;
@@ -47,7 +51,8 @@ export class ProgressChecker {
         this.endpoints().some((other) => network.isCut(endpoint, other) || network.isCut(other, endpoint)));
     for (const machine of world.datanodes) {
       const isAvailable = machine.isWell && world.isInService(machine) && !world.cluster.leaving.has(machine);
-      if (!isAvailable || isCutOff(machine.endpoint)) this.recordTrouble(machine);
+      if (!isAvailable) this.unavailableMs.set(machine, scheduler.nowMs);
+      if (!isAvailable || isCutOff(machine.endpoint) || this.isRecoveryUnnoticed(machine)) this.recordTrouble(machine);
     }
     if (history.isSafe) this.recordTrouble('safe mode');
     if (world.leader === undefined || members.some(({ isWell, endpoint }) => !isWell || isCutOff(endpoint))) {
@@ -55,6 +60,15 @@ export class ProgressChecker {
       this.outageMs += scheduler.nowMs - this.observedMs;
     }
     this.observedMs = scheduler.nowMs;
+  }
+
+  /** True if the datanode has just become available, and the leader does not know yet that it can take blocks again. */
+  private isRecoveryUnnoticed(machine: DatanodeMachine): boolean {
+    const { cluster, leader, plan } = this.world;
+    const sinceMs = cluster.scheduler.nowMs - (this.unavailableMs.get(machine) ?? Number.NEGATIVE_INFINITY);
+    if (sinceMs > NOTICE_HEARTBEATS * blockManagerConfigOf(cluster.plan.settings).heartbeatIntervalMs) return false;
+    const known = leader?.blocks.datanodes.get(machine.uuid ?? '');
+    return !known?.inService || !known.storages.some((each) => each.accepts(each.type, plan.blockBytes));
   }
 
   /** Records trouble that `observe` cannot see. A process is that of a client. */
