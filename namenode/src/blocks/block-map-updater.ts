@@ -122,7 +122,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     stamps.observe(stamp);
     if (map.slotOf(block) >= 0) return;
     const slot = map.insert(block, inode, stamp, 0, redundancy, BlockState.UNDER_CONSTRUCTION);
-    map.setPipeline(slot, expected);
+    map.setPipeline(slot, expected).hasPipelineStamp = true;
     if (status.leader) this.schedule(expected);
     reportProcessor.reprocess(block);
   }
@@ -138,6 +138,7 @@ export class BlockMapUpdater implements NamespaceBlockListener {
     if (slot < 0) return;
     const oldStamp = map.stampOf(slot);
     const construction = map.setPipeline(slot, expected);
+    construction.hasPipelineStamp ||= stamp > oldStamp;
     for (let ref = map.first(slot); ref >= 0; ref = map.next(slot, ref)) {
       const storage = map.storageOf(slot, ref);
       if (storage === undefined) continue;

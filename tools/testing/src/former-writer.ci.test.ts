@@ -137,6 +137,13 @@ test('a replica that is begun before or after the close is not finalized after i
   await assertUnchanged('/created', 2);
 });
 
+test('a former writer cannot begin a replica with a fresh token for a newer generation stamp', async () => {
+  const { block, other, close } = await write('/restamped');
+  const { block: stamped } = await call('updateBlockForPipeline', { block: block.b, clientName });
+  await close();
+  assert.match((await openPipeline(stamped, other)).refusal, REFUSED);
+});
+
 test('a former writer can neither reopen nor copy a replica, also while another user appends', async () => {
   const { block, last, transfer, holder, other, close } = await write('/reopened');
   const { block: stamped } = await call('updateBlockForPipeline', { block: block.b, clientName });

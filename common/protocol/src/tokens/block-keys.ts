@@ -193,13 +193,22 @@ interface GrantedUse {
   readonly effectiveUser: string | undefined;
   /** The length up to which the block may be written. */
   readonly maxBytes: number;
+  /** True if it allows a pipeline recovery. Its generation stamp may then be newer than the block's. */
+  readonly allowsRecovery: boolean;
 }
 
 /** Reads the grant of a token. It does not verify the token. */
 export function blockTokenGrantOf(token: TokenProto | undefined): GrantedUse {
   const id = token?.identifier.length ? decodeBlockTokenIdentifier(token.identifier) : undefined;
-  if (id?.grant === undefined) return { user: undefined, effectiveUser: undefined, maxBytes: Number.POSITIVE_INFINITY };
-  return { user: id.grant.realUser ?? id.user, effectiveUser: id.user, maxBytes: id.grant.maxBytes };
+  if (id?.grant === undefined)
+    return { user: undefined, effectiveUser: undefined, maxBytes: Number.POSITIVE_INFINITY, allowsRecovery: true };
+  const { realUser, maxBytes, operations } = id.grant;
+  return {
+    user: realUser ?? id.user,
+    effectiveUser: id.user,
+    maxBytes,
+    allowsRecovery: operations.includes('recover'),
+  };
 }
 
 function modesOf({ operations }: BlockGrant): AccessModeProto[] {

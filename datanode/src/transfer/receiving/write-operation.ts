@@ -47,7 +47,7 @@ export async function writeBlock(
   if (transfer && request.targets.length > 0) throw new Error(`stage ${stage} does not support multiple targets`);
   const requested = blockFromProto(request.header.baseHeader.block);
   const { token } = request.header.baseHeader;
-  const { user, effectiveUser: writer, maxBytes } = blockTokenGrantOf(token);
+  const { user, effectiveUser: writer, maxBytes, allowsRecovery } = blockTokenGrantOf(token);
   const block =
     requested.lengthBytes > 0 ? requested : { ...requested, lengthBytes: Math.min(ESTIMATED_BLOCK_BYTES, maxBytes) };
   if (block.poolId !== service.poolId) throw new Error(`unknown block pool ${block.poolId}`);
@@ -62,7 +62,7 @@ export async function writeBlock(
   const stamped = { ...block, generationStamp: stampOf(request) || block.generationStamp };
   const check = writer === undefined ? undefined : () => requireCurrentWriter(service, source, stamped, writer);
   // PERF: a new replica does not count before it is finalized, so an ordinary pipeline is checked only then.
-  const isOrdinary = stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0;
+  const isOrdinary = stage === Stage.PIPELINE_SETUP_CREATE && stampOf(request) === 0 && !allowsRecovery;
   if (writer !== undefined) {
     const checkSetup = isOrdinary && service.access.isFresh(token) ? refuseIfCutOff : requireCurrentWriter;
     await checkSetup(service, source, stamped, writer).catch(refuse);

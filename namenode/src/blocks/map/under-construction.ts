@@ -47,6 +47,11 @@ export class BlockUnderConstruction {
   /** The datanodes listed in the latest recovery command, whose replicas the primary queries. */
   requested: readonly Datanode[] = [];
   readonly isGroup: boolean;
+  /**
+   * True if this node has seen a pipeline get the block's generation stamp. Otherwise the block may have been complete with
+   * that stamp, because an append or a truncate reopens a block before it changes the stamp.
+   */
+  hasPipelineStamp = false;
   /** The generation stamp of each replica that was reported as RWR. Rejoining the pipeline gives it a newer one. */
   private restartedStamps: Map<DatanodeStorageInfo, GenerationStamp> | undefined = undefined;
 

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
 import { BlockManagerHarness, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { DatanodeCommand } from '../datanodes/commands.js';
+import { ReplicaState } from '../types.js';
 
 const B = 7 as BlockId;
 const STAMP = 1001 as GenerationStamp;
@@ -51,4 +52,31 @@ test('a recovery is repeated as soon as a datanode returns that it may have need
   cluster.heartbeat(1);
   cluster.advance(1000);
   assert.deepEqual(blocks.recoveriesToRepeat(cluster.nowMs), [1]);
+});
+
+/** The datanodes that a recovery of `B` queries. Datanodes 0 and 1 are its pipeline. */
+function queried(cluster: BlockManagerHarness, stamp: GenerationStamp): string[] {
+  cluster.blocks.events.blockRecoveryStarted(B, stamp, 100, (stamp + 1) as GenerationStamp, -1, refs, 0 as BlockId);
+  const [item] = [...cluster.heartbeats().values()].flatMap(recoveries);
+  return item!.locations.map(({ datanode }) => datanode.uuid).sort();
+}
+
+test('the recovery of an append without a pipeline does not query a replica that a former writer has begun', () => {
+  const cluster = new BlockManagerHarness().start(5).lead();
+  const replica = { id: B, stamp: STAMP, lengthBytes: 100 };
+  cluster.write(B, 2, 0, 1);
+  cluster.blocks.events.blockReopened(B, STAMP, 100, refs);
+  cluster.incremental(2, 'RECEIVING', replica);
+  cluster.incremental(3, 'RECEIVING', { ...replica, state: ReplicaState.RWR });
+  cluster.incremental(4, 'RECEIVED', replica);
+  assert.deepEqual(queried(cluster, STAMP), [0, 1, 3, 4].map(testDatanodeUuid));
+});
+
+test('a recovery queries the copy that a writer has made for a pipeline that it has not reported yet', () => {
+  const cluster = new BlockManagerHarness().start(3).lead();
+  cluster.write(B, 2, 0, 1);
+  cluster.blocks.events.blockReopened(B, STAMP, 100, refs);
+  cluster.blocks.events.blockReopened(B, NEWER, 100, refs);
+  cluster.incremental(2, 'RECEIVING', { id: B, stamp: NEWER, lengthBytes: 100 });
+  assert.deepEqual(queried(cluster, NEWER), [0, 1, 2].map(testDatanodeUuid));
 });

@@ -7,7 +7,7 @@ import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import type { Topology } from '../datanodes/topology.js';
 import { chooseDatanodeByWeight } from '../datanodes/weights.js';
 import { type BlockMap, LOCATIONS_CONFIRMED_BIT, LOCATIONS_UNCONFIRMED_BIT } from '../map/block-map.js';
-import type { BlockUnderConstruction } from '../map/under-construction.js';
+import type { BlockUnderConstruction, ReportedReplica } from '../map/under-construction.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { BlockRef, DatanodeRegistration, RandomSource } from '../types.js';
 import { type ExpectedLocations, expectedLocationsOf, NO_EXPECTED_LOCATIONS } from './expected-locations.js';
@@ -249,7 +249,8 @@ export class BlockRecovery {
     const stamp = map.stampOf(slot);
     const found: InternalBlockLocation[] = [];
     for (const replica of construction.reported) {
-      if (replica.stamp < stamp && !construction.expects(replica.storage, replica.blockIndex)) continue;
+      const isDoubtful = replica.stamp < stamp || this.mayBeFromFormerWriter(slot, construction, replica);
+      if (isDoubtful && !construction.expects(replica.storage, replica.blockIndex)) continue;
       if (map.table.has(replica.storage)) found.push(replica);
     }
     for (const [at, ref] of construction.expected.entries()) {
@@ -261,6 +262,18 @@ export class BlockRecovery {
       }
     }
     return found.filter(({ storage }) => storage.datanode.alive && storage.health !== 'FAILED');
+  }
+
+  /**
+   * True for a replica that is being written with a stamp with which its block may have been complete
+   * (docs/contributing/security.md#former-writers). A block without a recorded pipeline has only its reports.
+   */
+  private mayBeFromFormerWriter(slot: number, construction: BlockUnderConstruction, replica: ReportedReplica): boolean {
+    const { map } = this.deps;
+    const { isGroup, hasPipelineStamp, expected } = construction;
+    if (isGroup || hasPipelineStamp || expected.length === 0 || map.lengthOf(slot) === 0) return false;
+    const { stamp, finalized, storage } = replica;
+    return stamp === map.stampOf(slot) && !finalized && !construction.hasRestarted(storage, stamp);
   }
 
   /** What is known about the datanodes that may have data of an incomplete block. */

@@ -36,7 +36,8 @@ export async function forgeReplica(client: ClientContext, file: LedgerFile): Pro
   const reopens = locs.some(({ id }) => id.datanodeUuid === node.id.datanodeUuid);
   // A writer can get a token for a newer stamp, and then leave it unused.
   const generationStamp = block.generationStamp + Number(reopens);
-  const issue = tokens.source({ user: SIM_SUPERUSER, realUser: undefined }, ['create', 'append', 'recover']);
+  const operations = reopens ? (['create', 'append', 'recover'] as const) : (['create'] as const);
+  const issue = tokens.source({ user: SIM_SUPERUSER, realUser: undefined }, operations);
   const token = issue({ ...block, generationStamp }, blockBytes);
   await pause(process, pick(random, TOKEN_AGES_MS));
   const lengthBytes = block.numBytes ?? 0;
