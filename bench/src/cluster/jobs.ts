@@ -22,7 +22,7 @@ import { markdownTable, median, type RoundResults, resultsTable, resultsToJson }
  * warm-up. A second table shows the CPU time of the datanodes and of the job. All processes may use both cores.
  */
 const options = parseOptions({
-  peers: option.list('apache,rfs', String),
+  peers: option.list('apache,rfs,apache-sync', String),
   files: option.number(4),
   megabytes: option.number(256),
   rounds: option.number(3),

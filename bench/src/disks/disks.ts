@@ -12,7 +12,7 @@ import { DISK_WORKLOADS, type DiskBenchPlan, type DiskWorkloadName } from './wor
 const options = parseOptions({
   peers: option.list('apache,rfs', parseSystemName),
   rows: option.list(
-    'hflush,pread,parquet,sequential,hsync,restart,equal,slow',
+    'hflush,pread,parquet,sequential,hsync,shared,restart,equal,slow',
     oneOf(Object.keys(DISK_WORKLOADS) as DiskWorkloadName[]),
   ),
   disk: option.value('hdd', oneOf(['hdd', 'cloud'])),

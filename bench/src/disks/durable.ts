@@ -20,7 +20,12 @@ const files = (directory: string, bytes: number, seconds: number, threads = 16):
   `write name=${directory}/ length=${bytes} threads=${threads} seconds=${seconds}`;
 const bulkWriter = (directory: string): string => `write name=${directory}/bulk length=${8 * BLOCK_BYTES} files=1`;
 const ROWS = {
-  small: { title: 'files of 4 KB, files/s', request: (at, seconds) => files(at, 4096, seconds), figure: 'perSecond' },
+  // Long enough for checkpoints of rfs's write-ahead log.
+  small: {
+    title: 'files of 4 KB, files/s',
+    request: (at, seconds) => files(at, 4096, 3 * seconds),
+    figure: 'perSecond',
+  },
   medium: { title: 'files of 1 MB, files/s', request: (at, seconds) => files(at, MIB, seconds), figure: 'perSecond' },
   single: {
     title: 'one file of 4 KB at a time, ms',

@@ -26,7 +26,7 @@ export async function measureOneDisk(
   peer: BenchmarkedSystemName,
   plan: DiskBenchPlan,
 ): Promise<void> {
-  const runs = plan.runsOf(['hflush', 'pread', 'parquet', 'sequential', 'hsync', 'spark']);
+  const runs = plan.runsOf(['hflush', 'pread', 'parquet', 'sequential', 'hsync', 'shared', 'spark']);
   if (runs.length === 0) return;
   const disk = new EmulatedDisk(testbed, 'disk', plan.fileSystem, DIRTY_LIMIT_BYTES);
   const cluster = await DiskBenchCluster.start(testbed, peer, [[disk]]);
@@ -42,6 +42,7 @@ export async function measureOneDisk(
     sequential: async () =>
       (await load(`read ${LARGE_FILES} threads=8 count=${FILES} seconds=${seconds}`)).megabytesPerSecond,
     hsync: async () => (await load(`hsync size=300 seconds=${2 * seconds} + ${bulkWriter}`)).maxMs / 1000,
+    shared: async () => (await load(`pread ${LARGE_FILES} size=${MIB} threads=8 count=64 + ${bulkWriter}`)).perSecond,
     spark: () => query!(),
   };
   for (const [index, { settings, rows }] of runs.entries()) {

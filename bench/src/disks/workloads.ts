@@ -58,6 +58,7 @@ const ALL = {
     limit: (disk) => minDiskServiceSeconds(disk, 1, 0),
     apache: [{}, { 'dfs.datanode.sync.behind.writes': true }],
   },
+  shared: { title: 'preads of 1 MB beside a bulk writer, per second', apache: [{}] },
   restart: { title: 'disk time until it serves after a clean stop, s', apache: [{}] },
   equal: {
     title: 'writes with four equal disks, MB/s',
