@@ -61,6 +61,28 @@ test('commits survive SIGKILL, also on a server that is set not to wait for its 
   assert.equal(await headOf(engine), '20');
 });
 
+test('a commit waits for a synchronous standby, also if the default is to wait only for the local disk', async (t) => {
+  const engine = await open(t, `${postgres.url}?table=replicated&options=-c%20synchronous_commit%3Dlocal`);
+  await engine.commit(undefined, bytes(1), []);
+  const admin = await connect(t);
+  const count = async (query: string): Promise<number> => (await admin.query(query)).rows.length;
+  const setStandby = async (name: string): Promise<void> => {
+    await admin.query(`ALTER SYSTEM SET synchronous_standby_names = '${name}'`);
+    await admin.query('SELECT pg_reload_conf()');
+  };
+  await setStandby('absent');
+  // The server's processes take the new setting one after another.
+  let head = 1;
+  let commit: Promise<unknown> | undefined;
+  while ((await count("SELECT FROM pg_stat_activity WHERE wait_event = 'SyncRep'")) === 0) {
+    assert.ok(head < 1000, 'no commit waits for the standby');
+    commit ??= engine.commit(bytes(head), bytes(++head), []).then(() => (commit = undefined));
+  }
+  await setStandby('');
+  await commit;
+  assert.equal(await headOf(engine), `${head}`);
+});
+
 test('a standby is refused', async (t) => {
   postgres.run('kill');
   writeFileSync(join(postgres.directory, 'data/standby.signal'), '');

@@ -183,10 +183,11 @@ export class PostgresEngine implements RemoteStoreEngine {
  * Applies the session settings. They are not sent in the startup packet, because PgBouncer rejects unknown parameters.
  */
 async function prepareSession(client: pg.ClientBase, timeoutMs: number): Promise<void> {
-  // The journal is truncated after a commit, so commits must be durable. Levels stronger than `on` are kept.
+  // The journal is truncated after a commit, so commits must be durable, also on a synchronous standby. Only `remote_apply` is
+  // stronger than `on`.
   await client.query(
     `SELECT set_config(name, coalesce($1::jsonb ->> name, 'on'), false) FROM pg_settings
-      WHERE $1::jsonb ? name OR (name = 'synchronous_commit' AND setting = 'off')`,
+      WHERE $1::jsonb ? name OR (name = 'synchronous_commit' AND setting <> 'remote_apply')`,
     [{ ...SESSION_SETTINGS, statement_timeout: `${timeoutMs}` }],
   );
   const { rows } = await client.query<{ standby: boolean }>('SELECT pg_is_in_recovery() AS standby');
