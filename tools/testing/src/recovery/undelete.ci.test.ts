@@ -27,6 +27,15 @@ test('the commands of the guide bring back what was deleted, and purge it', asyn
   await guide.run('rfs fs -undelete -since', environment);
   assert.equal((await runRfsInProcess(['fs', '-cat', file], environment)).out, 'rows');
 
+  // Spark replaces a partition by a rename.
+  await client.delete('/warehouse/sales/2026', true);
+  await client.mkdirs('/warehouse/sales/2026');
+  const skipped = await runRfsInProcess(['fs', '-undelete', '-since', '30m', '/warehouse/sales'], environment);
+  assert.equal(skipped.code, 1);
+  assert.match(skipped.err, /\/warehouse\/sales\/2026/);
+  await client.rename('/warehouse/sales/2026', '/replaced');
+  await client.deleted.undelete('/warehouse/sales/2026');
+
   await client.delete('/warehouse', true);
   assert.match((await runRfsInProcess(['doctor'], environment)).out, /undeleted for 1 day. Deleted files take [1-9]/);
   assert.match(await guide.run('rfs dfsadmin -listDeleted', environment), / \/warehouse\/\n$/);

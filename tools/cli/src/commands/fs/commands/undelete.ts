@@ -18,8 +18,8 @@ export const undeleteCommandInfo: FsCommandInfo = {
     'overwrites.\n' +
     '  -list  Lists the entries deleted from a directory, and who deleted them.\n' +
     '  -id  Restores this entry of the list, optionally to a different path.\n' +
-    '  -since  Also restores all entries below the path that were deleted within this period (such as 30m), if ' +
-    'their names are free.',
+    '  -since  Also restores all entries below the path that were deleted within this period (such as 30m). ' +
+    'It names those whose names are taken, and then fails.',
 };
 
 export class UndeleteCommand extends FsShellCommand {
@@ -89,9 +89,8 @@ export class UndeleteCommand extends FsShellCommand {
       const isNewer = entry.deletedMs >= (newest.get(entry.path)?.deletedMs ?? 0);
       if (isWanted && isNewer && !isStagingName(baseName(entry.path))) newest.set(entry.path, entry);
     }
-    for (const { path, fileId } of newest.values()) {
-      if ((await item.files.status(path)) === undefined) await this.guard(() => this.undelete(item, path, fileId));
-    }
+    // If a name is taken, the namenode's refusal says what to do.
+    for (const { path, fileId } of newest.values()) await this.guard(() => this.undelete(item, path, fileId));
     for await (const { kind, path } of item.files.list(directory)) {
       if (kind === 'directory') await this.guard(() => this.undeleteBelow(item, path, sinceMs));
     }
