@@ -6,8 +6,8 @@ import type { Volume } from '../volumes/volume.js';
 import { encodeLogRecord, type LogRecord, logSegmentPaths } from './format.js';
 import { LogSegment } from './segment.js';
 
-/** A checkpoint follows a record within this time. Linux has written most of the files back by then. */
-const CHECKPOINT_DELAY_MS = 60_000;
+/** The interval of the checkpoints that remove a segment, with its copies of data that may have been deleted. */
+const CHECKPOINT_INTERVAL_MS = 60_000;
 
 export interface WriteAheadLogOptions {
   readonly files: FileSystem;
@@ -22,7 +22,7 @@ export interface WriteAheadLogOptions {
 
 /**
  * Makes a volume's small replicas durable with one sync for many (docs/contributing/power-loss.md#the-write-ahead-log).
- * Records go to one segment, while a checkpoint syncs the file system and then clears the other. A valid record means that
+ * Records go to one segment, while a checkpoint syncs the file system and then empties the other. A valid record means that
  * its replica is finalized and unchanged, so it must be cancelled before any change.
  */
 export class WriteAheadLog {
@@ -61,7 +61,7 @@ export class WriteAheadLog {
   async add(record: LogRecord, install: () => Promise<void>): Promise<boolean> {
     const pages = encodeLogRecord(record);
     if (this.closing.signal.aborted) return false;
-    if (!this.active.hasRoomFor(pages)) this.beginCheckpoint();
+    if (!this.active.hasRoomFor(pages) && !this.active.isUnused) this.beginCheckpoint('clear');
     if (!this.active.hasRoomFor(pages)) return false;
     const adding = this.active.add(record.blockId, pages).then(
       () => install().then(() => true),
@@ -98,30 +98,30 @@ export class WriteAheadLog {
 
   private scheduleCheckpoint(): void {
     if (this.timer !== undefined || this.closing.signal.aborted) return;
-    this.timer = this.options.clock.setTimer(CHECKPOINT_DELAY_MS, () => {
+    this.timer = this.options.clock.setTimer(CHECKPOINT_INTERVAL_MS, () => {
       this.timer = undefined;
       this.isBackingOff = false;
-      this.beginCheckpoint();
+      this.beginCheckpoint('remove');
     });
   }
 
-  private beginCheckpoint(): void {
+  private beginCheckpoint(kind: 'clear' | 'remove'): void {
     if (this.checkpoint !== undefined || this.isBackingOff || this.hasLostWrites || this.volume.failure !== null)
       return;
-    if (this.other.isUnused) [this.active, this.other] = [this.other, this.active];
-    if (this.other.isUnused) return;
-    this.checkpoint = this.syncAndClear(this.other)
+    if (this.other.isUnused && !this.active.isAbsent) [this.active, this.other] = [this.other, this.active];
+    if (this.other.isAbsent) return;
+    this.checkpoint = this.syncAndEmpty(this.other, kind)
       .catch((error: Error) => {
         this.isBackingOff = true;
         if (!this.closing.signal.aborted) this.options.failed(error);
       })
       .finally(() => {
         this.checkpoint = undefined;
-        if (!this.active.isUnused || !this.other.isUnused) this.scheduleCheckpoint();
+        if (!this.active.isAbsent || !this.other.isAbsent) this.scheduleCheckpoint();
       });
   }
 
-  private async syncAndClear(segment: LogSegment): Promise<void> {
+  private async syncAndEmpty(segment: LogSegment, kind: 'clear' | 'remove'): Promise<void> {
     const { signal } = this.closing;
     await Promise.allSettled(this.adding);
     try {
@@ -130,6 +130,6 @@ export class WriteAheadLog {
       this.hasLostWrites = !signal.aborted && !isResourceExhausted(error);
       throw error;
     }
-    await segment.clear();
+    await segment.empty(kind);
   }
 }

@@ -14,7 +14,7 @@ const LOG_IO_CLIENT = 'write-ahead log';
 type Change =
   | { readonly kind: 'add'; readonly blockId: BlockId; readonly pages: Buffer }
   | { readonly kind: 'cancel'; readonly blockId: BlockId }
-  | { readonly kind: 'clear' };
+  | { readonly kind: 'clear' | 'remove' };
 
 /**
  * One file of a write-ahead log. It is created for the first record. Each change resolves when it is durable, and all
@@ -43,9 +43,14 @@ export class LogSegment {
     this.capacityBytes = capacityBytes;
   }
 
-  /** True if no record has been accepted since the last `clear`. */
+  /** True if no record has been accepted since the last `empty`. */
   get isUnused(): boolean {
     return this.acceptedBytes === LOG_PAGE_BYTES;
+  }
+
+  /** True if it is unused and has no file. */
+  get isAbsent(): boolean {
+    return this.isUnused && this.file === undefined;
   }
 
   has(blockId: BlockId): boolean {
@@ -67,9 +72,12 @@ export class LogSegment {
     return this.commits.add(null, { kind: 'cancel', blockId });
   }
 
-  /** Invalidates all records by changing the key. No `add` may be running or begin until this has succeeded. */
-  async clear(): Promise<void> {
-    await this.commits.add(null, { kind: 'clear' });
+  /**
+   * Invalidates all records. No `add` may be running or begin until this has succeeded.
+   * @param kind `clear` changes the key, and keeps the file with its old content for the next records
+   */
+  async empty(kind: 'clear' | 'remove'): Promise<void> {
+    await this.commits.add(null, { kind });
     this.acceptedBytes = LOG_PAGE_BYTES;
   }
 
@@ -82,6 +90,7 @@ export class LogSegment {
 
   private async commit(changes: readonly Change[]): Promise<void> {
     if (changes.some(({ kind }) => kind === 'clear')) return this.writeNewKey();
+    if (changes.some(({ kind }) => kind === 'remove')) return this.removeFile();
     const added = changes.filter((change) => change.kind === 'add');
     const cancelled = changes.filter((change) => change.kind === 'cancel');
     if (added.length > 0) await this.append(added);
@@ -111,6 +120,15 @@ export class LogSegment {
     const endBytes = Math.min(this.capacityBytes, neededBytes + Math.floor(this.capacityBytes / GROWTH_STEPS));
     await writeFileRange(this.file!, Buffer.alloc(endBytes - this.fileBytes), this.fileBytes);
     this.fileBytes = endBytes;
+  }
+
+  private async removeFile(): Promise<void> {
+    await this.files.remove(this.path);
+    await this.files.syncDirectory(dirname(this.path));
+    this.key = undefined;
+    this.positions.clear();
+    this.fileBytes = LOG_PAGE_BYTES;
+    await this.close();
   }
 
   private async writeNewKey(): Promise<void> {

@@ -228,13 +228,14 @@ test('a full log syncs each replica, until a checkpoint has freed a segment', as
   await scene.assertStored(21);
 });
 
-test('a checkpoint follows within a minute, and one whose sync has failed never frees its records', async (t) => {
+test('a checkpoint removes the log within a minute, and one whose sync has failed never frees its records', async (t) => {
   const scene = await startScene(t);
   const clock = scene.store.clock as VirtualClock;
   await scene.write(1);
   const { log } = scene.store.volumes[0]!;
   clock.advance(60_000);
   await until(() => !log!.has(1 as BlockId));
+  assert.deepEqual(scene.logs.filter(fs.existsSync), []);
   await scene.write(2);
   scene.beforeSyncOfAll = () => Promise.reject(new Error('sync has failed'));
   clock.advance(60_000);

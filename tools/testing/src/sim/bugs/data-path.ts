@@ -90,7 +90,14 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
   },
   'the name of a log is not synced': {
     needs: [logs],
-    patches: [{ module: SEGMENT, right: 'this.files.syncDirectory(dirname(this.path))', wrong: 'undefined' }],
+    patches: [
+      {
+        module: SEGMENT,
+        after: 'void 0) await ',
+        right: 'this.files.syncDirectory(dirname(this.path))',
+        wrong: 'undefined',
+      },
+    ],
   },
   'a checkpoint clears the log without a sync': {
     needs: [logs],

@@ -169,7 +169,7 @@ export class DatanodeMachine implements ListedDatanode {
   kill(): void {
     const threads = this.program?.threads ?? [];
     this.program = undefined;
-    for (const disk of this.disks) disk.inherited = new Set(disk.files.values());
+    for (const disk of this.disks) disk.markInherited();
     for (const thread of threads) thread.end();
   }
 
@@ -198,7 +198,10 @@ export class DatanodeMachine implements ListedDatanode {
   loseUnsynced(): void {
     this.kill();
     this.hasLosses = true;
-    for (const disk of this.disks) disk.loseUnsynced(this.random);
+    for (const disk of this.disks) {
+      disk.loseUnsynced(this.random);
+      disk.markInherited();
+    }
   }
 
   /** Stops the program, and replaces all disks. */

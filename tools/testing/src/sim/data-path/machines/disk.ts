@@ -17,4 +17,8 @@ export class SimDisk extends SimulatedFileSystem {
     super(root, clock, 'journaled');
     this.device = device;
   }
+
+  markInherited(): void {
+    this.inherited = new Set(this.files.values());
+  }
 }
