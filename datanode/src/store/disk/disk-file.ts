@@ -110,6 +110,10 @@ export class DiskFile implements BlockFile {
     return (await this.runMetadata<FileStatus>((respond) => this.calls.fstat(this.descriptor, respond))).size;
   }
 
+  idle(): Promise<void> {
+    return new Promise((resolve) => this.whenIdle(resolve));
+  }
+
   /**
    * Closes the file. A writer waits until its last write has returned, because the file must not be reused before then.
    * A reader does not wait. If the disk has failed, the file stays open until the process exits.
@@ -118,7 +122,7 @@ export class DiskFile implements BlockFile {
     const { disk, descriptor, use, writeBehind } = this;
     if (use === 'read') return this.whenIdle(() => disk.closeLater(descriptor));
     await writeBehind?.close();
-    await new Promise<void>((resolve) => this.whenIdle(resolve));
+    await this.idle();
     if (disk.scheduler.failure !== null) return;
     if (use === 'write') await this.runMetadata(disk.startOf([[CLOSE, descriptor]]));
     if (writeBehind?.failure) throw writeBehind.failure;

@@ -69,6 +69,7 @@ export class FailingFileSystem {
   private failing(file: BlockFile): BlockFile {
     return {
       descriptor: file.descriptor,
+      idle: () => file.idle(),
       read: (into, position, done) => {
         const error = this.nextError(false);
         if (error === null) file.read(into, position, done);

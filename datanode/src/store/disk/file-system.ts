@@ -52,6 +52,8 @@ export interface BlockFile {
   sync(done: WriteCallback, client?: string): void;
   truncate(lengthBytes: number): Promise<void>;
   sizeBytes(): Promise<number>;
+  /** Resolves when no read, write or sync is running. After a stall, they can outlast the errors that their callers got. */
+  idle(): Promise<void>;
   /** Call this only after all operations have ended. Resolves when no operation can change the file any more. */
   close(): Promise<void>;
 }

@@ -74,6 +74,7 @@ export class PowerLossSimulator {
     };
     return {
       descriptor: file.descriptor,
+      idle: () => file.idle(),
       read: (into, position, done) => file.read(into, position, done),
       readCached: (into, position) => file.readCached(into, position),
       advise: (...advice) => file.advise(...advice),

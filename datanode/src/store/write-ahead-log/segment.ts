@@ -89,6 +89,8 @@ export class LogSegment {
   }
 
   private async commit(changes: readonly Change[]): Promise<void> {
+    // A write that has timed out must not land on a later one.
+    await this.file?.idle();
     if (changes.some(({ kind }) => kind === 'clear')) return this.writeNewKey();
     if (changes.some(({ kind }) => kind === 'remove')) return this.removeFile();
     const added = changes.filter((change) => change.kind === 'add');

@@ -213,7 +213,7 @@ test('a full log syncs each replica, until a checkpoint has freed a segment', as
   await scene.writeAll(1, 2 * RECORDS_PER_SEGMENT);
   scene.syncs.length = 0;
   await scene.write(20);
-  assert.deepEqual(scene.syncs, ['blk_20', 'blk_20_1001.meta']);
+  assert.deepEqual(scene.syncs.sort(), ['blk_20', 'blk_20_1001.meta']);
   scene.beforeSyncOfAll = async () => undefined;
   finish();
   const { log } = scene.store.volumes[0]!;
@@ -268,7 +268,7 @@ test('if the disk has no room for the log, the files are synced instead', async 
   const scene = await startScene(t);
   scene.beforeLogCall = (call) => (call === 'write' ? diskError('ENOSPC', 'write', 'log') : null);
   await scene.write(1);
-  assert.deepEqual(scene.syncs, ['blk_1', 'blk_1_1001.meta']);
+  assert.deepEqual(scene.syncs.sort(), ['blk_1', 'blk_1_1001.meta']);
   assert.ok(await invalidateReplica(scene.store, 1 as BlockId, STAMP));
 });
 

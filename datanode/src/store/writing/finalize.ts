@@ -1,12 +1,11 @@
 import type { Block } from '../block.js';
-import { readFileInto, syncOpenFile } from '../content/integrity.js';
-import type { BlockFile } from '../disk/file-system.js';
+import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import { subdirOf } from '../disk/layout.js';
 import { metaFileLength } from '../disk/meta-header.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
-import { syncReplica } from './fsync.js';
+import { syncFile, syncReplica } from './fsync.js';
 import { installReplicaCopy, moveToFinalized, requireHealthyVolume } from './move-replica-files.js';
 import type { WritableReplica } from './open-for-write.js';
 
@@ -50,23 +49,24 @@ export async function finalizeThroughLog(
   { replica, files }: WritableReplica,
   options: FinalizeOptions,
 ): Promise<void> {
+  const { store } = locked;
   const { volume, blockId, generationStamp, onDiskBytes } = replica;
-  const data = await readWhole(files.data, onDiskBytes);
-  const meta = await readWhole(files.meta, metaFileLength(files.format, onDiskBytes));
+  const paths = await replica.paths();
+  const data = await readWhole(store.files, files.data, paths.data, onDiskBytes);
+  const meta = await readWhole(store.files, files.meta, paths.meta, metaFileLength(files.format, onDiskBytes));
   const install = () => finalizeReplica(locked, replica, options);
-  if (await locked.store.logOf(volume).add({ blockId, generationStamp, data, meta }, install)) return;
-  // The files are closed after an error, so neither sync may still be running then.
-  const syncs = [syncOpenFile(files.data), syncOpenFile(files.meta)];
-  await Promise.allSettled(syncs);
-  await Promise.all(syncs);
+  if (await store.logOf(volume).add({ blockId, generationStamp, data, meta }, install)) return;
+  await Promise.all([syncFile(store.files, paths.data), syncFile(store.files, paths.meta)]);
   await finalizeReplica(locked, replica, { ...options, isSynced: true });
 }
 
-/** Reads a file that was just written, and is nearly always cached. */
-async function readWhole(file: BlockFile, lengthBytes: number): Promise<Buffer> {
-  const bytes = Buffer.allocUnsafe(lengthBytes);
-  if (file.readCached(bytes, 0) === lengthBytes || (await readFileInto(file, bytes, 0)) === lengthBytes) return bytes;
-  throw new Error(`a file of a new replica has lost some of its ${lengthBytes} bytes`);
+/** Reads an open file that was just written, and is nearly always cached. No disk call uses its descriptor afterwards. */
+async function readWhole(files: FileSystem, file: BlockFile, path: string, lengthBytes: number): Promise<Buffer> {
+  const cached = Buffer.allocUnsafe(lengthBytes);
+  const bytes = file.readCached(cached, 0) === lengthBytes ? cached : await files.readAll(path);
+  if (bytes?.length !== lengthBytes)
+    throw new Error(`${path} does not have the ${lengthBytes} bytes that were written`);
+  return bytes;
 }
 
 /** Syncs and finalizes a replica at the end of a recovery. */

@@ -86,7 +86,13 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
   },
   'a replica is not synced when the log is full': {
     needs: [logs],
-    patches: [{ module: FINALIZE, right: '[syncOpenFile(files.data), syncOpenFile(files.meta)]', wrong: '[]' }],
+    patches: [
+      {
+        module: FINALIZE,
+        right: '[syncFile(store.files, paths.data), syncFile(store.files, paths.meta)]',
+        wrong: '[]',
+      },
+    ],
   },
   'the name of a log is not synced': {
     needs: [logs],
