@@ -23,7 +23,7 @@ const ROWS = {
   // Long enough for checkpoints of rfs's write-ahead log.
   small: {
     title: 'files of 4 KB, files/s',
-    request: (at, seconds) => files(at, 4096, 3 * seconds),
+    request: (at, seconds) => files(at, 4096, 2 * seconds),
     figure: 'perSecond',
   },
   medium: { title: 'files of 1 MB, files/s', request: (at, seconds) => files(at, MIB, seconds), figure: 'perSecond' },
@@ -34,7 +34,7 @@ const ROWS = {
   },
   stream: {
     title: 'one stream, MB/s',
-    request: (at) => `write name=${at}/ length=${6 * BLOCK_BYTES} count=1`,
+    request: (at) => `write name=${at}/ length=${4 * BLOCK_BYTES} count=1`,
     figure: 'megabytesPerSecond',
   },
   beside: {
