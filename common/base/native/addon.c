@@ -1,10 +1,13 @@
 /* Registers the addon, and checks the arguments of its functions. */
 #include "addon.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <limits.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
 
 #define MESSAGE_BYTES 200
 
@@ -56,10 +59,35 @@ bool get_bytes(napi_env env, napi_value value, const char *name, struct iovec *b
   return (status == napi_ok && type == napi_uint8_array) || refuse_type(env, name, "a Uint8Array");
 }
 
+bool get_length(napi_env env, napi_value array, const char *name, uint32_t max, uint32_t *length) {
+  if (napi_get_array_length(env, array, length) == napi_ok && *length <= max) return true;
+  throw_range_error(env, "%s must be an array of at most %u elements", name, max);
+  return false;
+}
+
+napi_value element(napi_env env, napi_value array, uint32_t index) {
+  napi_value value;
+  return napi_get_element(env, array, index, &value) == napi_ok ? value : NULL;
+}
+
+bool get_text(napi_env env, napi_value value, const char *name, char **text) {
+  size_t length;
+  if (napi_get_value_string_utf8(env, value, NULL, 0, &length) == napi_ok && (*text = malloc(length + 1)) != NULL &&
+      napi_get_value_string_utf8(env, value, *text, length + 1, NULL) == napi_ok && strlen(*text) == length) {
+    return true;
+  }
+  throw_range_error(env, "%s must be a string without null bytes", name);
+  return false;
+}
+
 napi_value number(napi_env env, int64_t value) {
   napi_value result = NULL;
   napi_create_int64(env, value, &result);
   return result;
+}
+
+napi_value call_result(napi_env env, int64_t result) {
+  return number(env, result < 0 ? -errno : result);
 }
 
 bool export_function(napi_env env, napi_value exports, const char *name, napi_callback callback) {
@@ -69,7 +97,10 @@ bool export_function(napi_env env, napi_value exports, const char *name, napi_ca
 }
 
 NAPI_MODULE_INIT() {
-  if (export_crc32c(env, exports) && export_files(env, exports) && export_sockets(env, exports)) return exports;
+  if (export_crc32c(env, exports) && export_descriptors(env, exports) && export_files(env, exports) &&
+      export_sockets(env, exports) && export_poller(env, exports)) {
+    return exports;
+  }
   /* This has no effect if a more specific error has been thrown. */
   napi_throw_error(env, NULL, "the functions of the addon could not be registered");
   return NULL;

@@ -35,11 +35,25 @@ bool get_bytes(napi_env env, napi_value value, const char *name, struct iovec *b
 /* Throws a RangeError with a message in the format of printf, and returns NULL. */
 napi_value throw_range_error(napi_env env, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
+/* Reads the length of an array of at most `max` elements. It and `element` also fail while the thread is being terminated. */
+bool get_length(napi_env env, napi_value array, const char *name, uint32_t max, uint32_t *length);
+/* An element of an array, or NULL. */
+napi_value element(napi_env env, napi_value array, uint32_t index);
+/* Reads a string without null bytes. The caller frees `*text`, which must be NULL before, also after a failure. */
+bool get_text(napi_env env, napi_value value, const char *name, char **text);
+
+/* Makes this thread the owner of a descriptor, which is then closed when the thread exits. Undo that before closing it. */
+void set_owned(napi_env env, int descriptor, bool is_owned);
+
 napi_value number(napi_env env, int64_t value);
+/* The result of a system call, or the negative error number if it is negative. */
+napi_value call_result(napi_env env, int64_t result);
 bool export_function(napi_env env, napi_value exports, const char *name, napi_callback callback);
 
 /* Each subject adds its functions to the exports, once per thread. False prevents the addon from loading. */
 bool export_crc32c(napi_env env, napi_value exports);
+bool export_descriptors(napi_env env, napi_value exports);
+bool export_poller(napi_env env, napi_value exports);
 bool export_files(napi_env env, napi_value exports);
 bool export_sockets(napi_env env, napi_value exports);
 

@@ -9,7 +9,6 @@
 #include <linux/magic.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 #include <sys/stat.h>
 #include <sys/statfs.h>
 #include <sys/syscall.h>
@@ -43,8 +42,7 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
     return NULL;
   }
   if (!is_cached(file, position, into.iov_len)) return number(env, -EAGAIN);
-  ssize_t bytes = preadv2(file, &into, 1, position, RWF_NOWAIT);
-  return number(env, bytes < 0 ? -errno : bytes);
+  return call_result(env, preadv2(file, &into, 1, position, RWF_NOWAIT));
 }
 
 /*
@@ -142,32 +140,6 @@ struct job {
   struct step steps[];
 };
 
-/* For each descriptor: whether OPEN has returned it to this thread, and no CLOSE has been submitted for it. */
-struct owned { char *is_open; size_t length; };
-
-static void set_owned(napi_env env, int file, int is_open) {
-  struct owned *owned;
-  if (file < 0 || napi_get_instance_data(env, (void **)&owned) != napi_ok || owned == NULL) return;
-  if ((size_t)file >= owned->length) {
-    size_t length = 2 * (size_t)file + 1;
-    char *larger = realloc(owned->is_open, length);
-    if (larger == NULL) return;
-    memset(larger + owned->length, 0, length - owned->length);
-    *owned = (struct owned){larger, length};
-  }
-  owned->is_open[file] = is_open;
-}
-
-/* Node.js calls this when a thread exits, after its jobs have completed. */
-static void close_owned(UNUSED napi_env env, void *data, UNUSED void *hint) {
-  struct owned *owned = data;
-  for (size_t file = 0; file < owned->length; file++) {
-    if (owned->is_open[file]) close(file);
-  }
-  free(owned->is_open);
-  free(owned);
-}
-
 static int open_file(struct step *step) {
   struct stat found;
   do step->file = open(step->path, step->flags | O_CLOEXEC, 0644);
@@ -225,9 +197,9 @@ static void end_job(napi_env env, UNUSED napi_status status, void *data) {
   results[count++] = number(env, -job->error);
   for (uint32_t at = 0; at < job->count; at++) {
     struct step *step = &job->steps[at];
-    if (step->kind == CLOSE && at > job->completed) set_owned(env, step->file, 1);
+    if (step->kind == CLOSE && at > job->completed) set_owned(env, step->file, true);
     if (step->kind != OPEN || at >= job->completed) continue;
-    set_owned(env, step->file, 1);
+    set_owned(env, step->file, true);
     results[count++] = number(env, step->file);
     results[count++] = number(env, step->length);
   }
@@ -241,27 +213,6 @@ static void end_job(napi_env env, UNUSED napi_status status, void *data) {
 }
 
 /* This and the following functions also fail when there is no memory, or while the thread is being terminated. */
-static napi_value element(napi_env env, napi_value array, uint32_t index) {
-  napi_value value;
-  return napi_get_element(env, array, index, &value) == napi_ok ? value : NULL;
-}
-
-static bool get_length(napi_env env, napi_value array, const char *name, uint32_t max, uint32_t *length) {
-  if (napi_get_array_length(env, array, length) == napi_ok && *length <= max) return true;
-  throw_range_error(env, "%s must be an array of at most %u elements", name, max);
-  return false;
-}
-
-static bool get_path(napi_env env, napi_value value, char **path) {
-  size_t length;
-  if (napi_get_value_string_utf8(env, value, NULL, 0, &length) == napi_ok && (*path = malloc(length + 1)) != NULL &&
-      napi_get_value_string_utf8(env, value, *path, length + 1, NULL) == napi_ok && strlen(*path) == length) {
-    return true;
-  }
-  throw_range_error(env, "path must be a string without null bytes");
-  return false;
-}
-
 static bool get_pieces(napi_env env, napi_value pieces, struct step *step) {
   if (!get_length(env, pieces, "pieces", MAX_PIECES, &step->piece_count)) return false;
   if ((step->pieces = calloc(step->piece_count + 1, sizeof *step->pieces)) == NULL) return false;
@@ -283,11 +234,12 @@ static bool get_step(napi_env env, napi_value from, struct step *step) {
   if (!get_integer(env, element(env, from, 0), "kind", OPEN, EVICT, &kind)) return false;
   switch (step->kind = kind) {
   case OPEN:
-    return get_path(env, element(env, from, 1), &step->path) &&
+    return get_text(env, element(env, from, 1), "path", &step->path) &&
            get_integer(env, element(env, from, 2), "flags", 0, INT32_MAX, &step->flags);
   case CLOSE: return get_descriptor(env, element(env, from, 1), "file", &step->file);
-  case RENAME: return get_path(env, element(env, from, 1), &step->path) && get_path(env, element(env, from, 2), &step->to);
-  case SYNC_DIRECTORY: return get_path(env, element(env, from, 1), &step->path);
+  case RENAME:
+    return get_text(env, element(env, from, 1), "path", &step->path) && get_text(env, element(env, from, 2), "path", &step->to);
+  case SYNC_DIRECTORY: return get_text(env, element(env, from, 1), "path", &step->path);
   case WRITE: return get_range(env, from, 0, step) && get_pieces(env, element(env, from, 4), step);
   default: return get_range(env, from, 1, step);
   }
@@ -324,7 +276,7 @@ static napi_value run_steps(napi_env env, napi_callback_info info) {
   }
   /* As soon as the job has closed a descriptor, another job may get the same number. */
   for (uint32_t at = 0; at < count; at++) {
-    if (job->steps[at].kind == CLOSE) set_owned(env, job->steps[at].file, 0);
+    if (job->steps[at].kind == CLOSE) set_owned(env, job->steps[at].file, false);
   }
   napi_create_reference(env, arguments[0], 1, &job->arguments);
   napi_create_reference(env, arguments[1], 1, &job->done);
@@ -333,10 +285,5 @@ static napi_value run_steps(napi_env env, napi_callback_info info) {
 }
 
 bool export_files(napi_env env, napi_value exports) {
-  struct owned *owned = calloc(1, sizeof *owned);
-  if (owned == NULL || napi_set_instance_data(env, owned, close_owned, NULL) != napi_ok) {
-    free(owned);
-    return false;
-  }
   return export_function(env, exports, "readCached", read_cached) && export_function(env, exports, "runSteps", run_steps);
 }

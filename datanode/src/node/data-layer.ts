@@ -152,7 +152,7 @@ export class DataLayer {
     const address = config.get(options.dataAddress);
     const { host, port } = await lifecycle.open(
       'data port',
-      () => threads.listen(address, DATA_CONNECTION_KIND),
+      () => threads.listen(address, DATA_CONNECTION_KIND, 'workers'),
       (opened) => opened.close(),
     );
     this.dataHost = host;

@@ -3,7 +3,7 @@ import { clientOptions, datanodeOptions } from '@rfs/base/config';
 import { systemClock as clock, systemRandom } from '@rfs/base/system';
 import { runWorker, type WorkerService } from '@rfs/base/threads';
 import { openTracer } from '@rfs/base/tracing';
-import { NodeTransferSocket, tcpTransferNetwork } from '@rfs/protocol/transfer';
+import { DescriptorSocket, descriptorTransferNetwork, NodeTransferSocket } from '@rfs/protocol/transfer';
 import { openDomainSocketPeer } from '../transfer/index.js';
 import { CROSS_THREAD_ERROR_CLASSES } from '../workers/index.js';
 import { systemPlatform } from './platform.js';
@@ -28,7 +28,7 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
     ...systemPlatform,
     clock,
     tracer,
-    transferNetwork: tcpTransferNetwork,
+    transferNetwork: descriptorTransferNetwork(),
   });
   const http = await openHttpServer(context, { clock, random: systemRandom(), tracer }, worker);
   return {
@@ -40,6 +40,8 @@ async function start(context: DatanodeWorkerContext): Promise<WorkerService<Data
         NodeTransferSocket.over(handed, (socket) => worker.dataPort.accept(socket));
       else http.accept(handed);
     },
+    acceptDescriptor: (descriptor, onClosed) =>
+      DescriptorSocket.over(descriptor, (socket) => worker.dataPort.accept(socket), onClosed),
   };
 }
 

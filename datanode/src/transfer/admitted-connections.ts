@@ -1,21 +1,29 @@
-import { MAX_DEFERRED_NOTIFICATIONS, type ThreadChannel } from '@rfs/base/threads';
+import type { Clock } from '@rfs/base/env';
+import { MAX_UNREPORTED_CONNECTIONS, type ThreadChannel, UnreportedConnections } from '@rfs/base/threads';
 import type { DataConnection } from '@rfs/protocol/transfer';
 import type { TransferCounters } from './counters.js';
 import type { MainThreadConnectionCalls } from './main-thread-calls.js';
 
-/** The deferred notifications of 32 workers concern at most this many connections. */
-const MAX_UNREPORTED = 32 * MAX_DEFERRED_NOTIFICATIONS;
+/** With 32 workers, the main thread does not know of at most this many connections. */
+const MAX_UNREPORTED = 32 * MAX_UNREPORTED_CONNECTIONS;
+
+interface Admission {
+  readonly id: number;
+  readonly user: string;
+}
 
 /** A worker's connections that count for a limit of the datanode (dfs.datanode.max.transfer.threads). */
 export class AdmittedConnections {
   private readonly main: ThreadChannel<MainThreadConnectionCalls>;
   private readonly counters: TransferCounters;
   private readonly connections = new Map<number, DataConnection>();
+  private readonly unreported: UnreportedConnections<Admission>;
   private lastId = 0;
 
-  constructor(main: ThreadChannel<MainThreadConnectionCalls>, counters: TransferCounters) {
+  constructor(main: ThreadChannel<MainThreadConnectionCalls>, counters: TransferCounters, clock: Clock) {
     this.main = main;
     this.counters = counters;
+    this.unreported = new UnreportedConnections(clock, main, ({ id, user }) => main.notifyLater('admit', id, user));
   }
 
   /**
@@ -23,25 +31,27 @@ export class AdmittedConnections {
    * counter is over the limit.
    */
   async admit(connection: DataConnection, user: string, maxConnections: number): Promise<boolean> {
-    const { main, counters } = this;
-    // Far below the limit, notifications to the main thread may be delayed.
+    const { main, counters, unreported } = this;
+    // Far below the limit, the main thread need not know of each connection at once.
     const flushNearLimit = (): void => {
-      if (counters.connections + MAX_UNREPORTED >= maxConnections) main.flush();
+      if (counters.connections + MAX_UNREPORTED >= maxConnections) unreported.flush();
     };
     const id = this.add(connection, () => {
+      if (!unreported.delete(admission)) main.notifyLater('leave', id);
       flushNearLimit();
       counters.add('connections', -1);
     });
+    const admission = { id, user };
     counters.add('connections', 1);
-    if (counters.connections > maxConnections) return main.call('admit', id, user);
-    main.notifyLater('admit', id, user);
+    const isOverLimit = counters.connections > maxConnections;
+    if (!isOverLimit) unreported.add(admission);
     flushNearLimit();
-    return true;
+    return isOverLimit ? main.call('admit', id, user) : true;
   }
 
   /** Admits a UNIX domain socket connection. Resolves to its id, or undefined if it exceeds the limit. */
   async admitLocal(connection: DataConnection, userId: number): Promise<number | undefined> {
-    const id = this.add(connection, () => this.main.flush());
+    const id: number = this.add(connection, () => this.main.notify('leave', id));
     return (await this.main.call('admitLocal', id, userId)) ? id : undefined;
   }
 
@@ -55,7 +65,6 @@ export class AdmittedConnections {
     this.connections.set(id, connection);
     void connection.gone().then(() => {
       this.connections.delete(id);
-      this.main.notifyLater('leave', id);
       onLeft();
     });
     return id;

@@ -15,9 +15,9 @@ import { clientSettings } from '@rfs/client/settings';
 import type { DatanodeInfoProto } from '@rfs/protocol/messages';
 import {
   type DataConnectionContext,
+  descriptorTransferNetwork,
   type SocketHandler,
   type TransferSocket,
-  tcpTransferNetwork,
 } from '@rfs/protocol/transfer';
 import { declareLatencyHistograms } from '../node/metrics/latencies.js';
 import {
@@ -131,7 +131,7 @@ export class TransferTestDatanode {
     const node = new TransferTestDatanode(name);
     // The timers of a lost worker would end with its thread.
     const { clock = unrefClock } = world;
-    const network: NonNullable<World['network']> = world.network ?? tcpTransferNetwork;
+    const network: NonNullable<World['network']> = world.network ?? descriptorTransferNetwork();
     const [main, channel] = channelPair<MainThreadCalls, MainToWorkerCalls>(CROSS_THREAD_ERROR_CLASSES);
     const exited = new Promise<void>((resolve) => {
       node.exit = resolve;

@@ -107,7 +107,7 @@ export class DataWorker {
       main.notify('refused', ...refusal),
     );
     this.writes = new ActiveReplicaWrites(main, options.diskSet);
-    this.admissions = new AdmittedConnections(main, this.counters);
+    this.admissions = new AdmittedConnections(main, this.counters, clock);
     this.context = {
       clock,
       network,

@@ -54,6 +54,11 @@ export function unconnectedSocket(): net.Socket {
   });
 }
 
+/** The error of a connection attempt that has exceeded its time limit. */
+export function connectTimeoutError(limitMs: number): Error {
+  return new Error(`could not connect within ${limitMs} ms`);
+}
+
 function open<Socket extends net.Socket>(
   {
     timeoutMs = CONNECT_TIMEOUT_MS,
@@ -72,7 +77,7 @@ function open<Socket extends net.Socket>(
   let timer: Timer | undefined;
   const startTimer = (limitMs: number): void => {
     timer?.cancel();
-    timer = clock.setTimer(limitMs, () => socket.destroy(new Error(`could not connect within ${limitMs} ms`)));
+    timer = clock.setTimer(limitMs, () => socket.destroy(connectTimeoutError(limitMs)));
   };
   const lookup: net.LookupFunction = (_host, { all }, done) => {
     candidates(host, localAddress, avoidsIpv6).then(

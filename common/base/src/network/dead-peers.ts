@@ -13,10 +13,18 @@ const KEEP_ALIVE_PROBES = 30;
 /** Without a limit, the pause between retransmissions or between probes of a zero window grows to two minutes. */
 const MAX_BACKOFF_MS = 4000;
 
-const watched = new Set<Socket>();
-const tuned = new WeakSet<Socket>();
+/** What the checks need of a connection. */
+export interface WatchedConnection {
+  readonly descriptor: number;
+  /** Sends a probe each second after the connection has been idle for `idleMs`. */
+  keepAlive(idleMs: number): void;
+  fail(error: Error): void;
+}
+
+const watched = new Set<WatchedConnection>();
+const tuned = new WeakSet<WatchedConnection>();
 const checks = new PeriodicTask(unrefClock, CHECK_INTERVAL_MS, () => {
-  for (const socket of watched) check(socket);
+  for (const connection of watched) check(connection);
   if (watched.size === 0) checks.stop();
 });
 
@@ -29,10 +37,34 @@ const checks = new PeriodicTask(unrefClock, CHECK_INTERVAL_MS, () => {
  * Where {@link loadTcpSystemCalls} is not available, only keep-alive applies.
  */
 export function destroyOnDeadPeer<S extends Socket>(socket: S): S {
-  watched.add(socket);
-  socket.once('close', () => watched.delete(socket));
+  return socket.once('close', watchForDeadPeer(new WatchedSocket(socket)));
+}
+
+/** Like {@link destroyOnDeadPeer}, for any connection. Returns a function that must be called when it closes. */
+export function watchForDeadPeer(connection: WatchedConnection): () => void {
+  watched.add(connection);
   checks.start();
-  return socket;
+  return () => void watched.delete(connection);
+}
+
+class WatchedSocket implements WatchedConnection {
+  private readonly socket: Socket;
+
+  constructor(socket: Socket) {
+    this.socket = socket;
+  }
+
+  get descriptor(): number {
+    return socketDescriptorOf(this.socket);
+  }
+
+  keepAlive(idleMs: number): void {
+    this.socket.setKeepAlive(true, idleMs);
+  }
+
+  fail(error: Error): void {
+    this.socket.destroy(error);
+  }
 }
 
 /** One unanswered packet proves nothing: a probe of a zero window may follow a long pause, and still be in flight. */
@@ -40,18 +72,19 @@ export function isTcpPeerDead({ silentMs, unanswered }: TcpPeerInfo): boolean {
   return silentMs >= DEAD_AFTER_MS && unanswered >= 2;
 }
 
-function check(socket: Socket): void {
+function check(connection: WatchedConnection): void {
   // PERF: short connections never get here, and short commands never load the native module.
-  const isNew = !tuned.has(socket);
-  if (isNew) tuned.add(socket.setKeepAlive(true, KEEP_ALIVE_IDLE_MS));
+  const isNew = !tuned.has(connection);
+  tuned.add(connection);
+  if (isNew) connection.keepAlive(KEEP_ALIVE_IDLE_MS);
   const tcp = loadTcpSystemCalls();
-  const descriptor = socketDescriptorOf(socket);
+  const { descriptor } = connection;
   const state = tcp?.stateOf(descriptor);
   if (tcp === undefined || state === undefined) {
-    watched.delete(socket);
+    watched.delete(connection);
   } else if (isTcpPeerDead(state)) {
     const error = new Error(`the peer has not responded for ${Math.round(state.silentMs / 1000)} s`);
-    socket.destroy(Object.assign(error, { code: 'ETIMEDOUT' }));
+    connection.fail(Object.assign(error, { code: 'ETIMEDOUT' }));
   } else if (isNew) {
     tcp.tune(descriptor, KEEP_ALIVE_PROBES, MAX_BACKOFF_MS);
   }

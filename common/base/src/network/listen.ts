@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type ServerOpts } from 'node:net';
 import type { Address } from '../address/index.js';
 import { resolveUncached } from './resolver.js';
-import { acceptDescriptors, acceptInBatches } from './socket-handles.js';
+import { acceptDescriptors, acceptInBatches, socketDescriptorOf } from './socket-handles.js';
 
 /** The default length of a listen queue, and the default of Linux's upper limit for it, net.core.somaxconn. */
 export const LISTEN_BACKLOG = 4096;
@@ -19,6 +19,11 @@ export interface ListenOptions extends Address {
    * descriptor is closed when this returns. PERF: a `net.Socket` costs more than accepting the connection.
    */
   readonly onDescriptor?: (descriptor: number) => void;
+  /**
+   * Gets the descriptor of each listening socket, for a caller that accepts connections on a duplicate. The descriptor is
+   * closed when this returns, so the server accepts nothing.
+   */
+  readonly takeOver?: (descriptor: number) => void;
 }
 
 /** `host` is the first numeric address on which the port is open, or the wildcard that was requested. */
@@ -38,7 +43,7 @@ const NOT_LOCAL = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
  */
 export async function listenOn(
   server: Server,
-  { host, port, backlog = LISTEN_BACKLOG, onDescriptor }: ListenOptions,
+  { host, port, backlog = LISTEN_BACKLOG, onDescriptor, takeOver }: ListenOptions,
 ): Promise<ListeningPort> {
   // Without a host, Node.js listens on :: for both families, or on 0.0.0.0 if the machine has no IPv6.
   const addresses = host === '0.0.0.0' ? [undefined] : await resolveUncached(host);
@@ -56,6 +61,10 @@ export async function listenOn(
       if (onDescriptor !== undefined) acceptDescriptors(next, onDescriptor);
       acceptInBatches(next);
       first ??= next.address() as AddressInfo;
+      if (takeOver !== undefined) {
+        takeOver(socketDescriptorOf(next));
+        next.close();
+      }
       channel(LISTENING_CHANNEL).publish({ host: address ?? host, port: first.port } satisfies Address);
     } catch (error) {
       notLocal ??= error;

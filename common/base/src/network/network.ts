@@ -14,7 +14,7 @@ export interface Network {
   connect(options: ConnectOptions): Socket;
   /** See {@link listenOn}. `noDelay` switches Nagle's algorithm off. */
   listen(
-    options: Omit<ListenOptions, 'onDescriptor'> & { readonly noDelay: boolean },
+    options: Omit<ListenOptions, 'onDescriptor' | 'takeOver'> & { readonly noDelay: boolean },
     accept: (connection: AcceptedConnection) => void,
   ): Promise<ListeningPort>;
   /** See {@link resolveUncached}. */

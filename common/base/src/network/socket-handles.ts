@@ -26,7 +26,7 @@ const ACCEPT_BATCH = 256;
 const CONNECTION_HANDLE = 0;
 
 /** The file descriptor of a socket, or -1 if it has none: before it connects, after it has closed, and on Windows. */
-export function socketDescriptorOf(socket: Socket): number {
+export function socketDescriptorOf(socket: Socket | Server): number {
   return (socket as HandleOwner)._handle?.fd ?? -1;
 }
 

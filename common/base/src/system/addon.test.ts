@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { constants } from 'node:os';
 import { test } from 'node:test';
 import { addon, addonUnavailableReason } from './addon.js';
 
@@ -14,7 +15,15 @@ test('the addon refuses each argument of a wrong type or outside its range', { s
     readCached: [-1, bytes(1), 0],
     send: [-1, bytes(1)],
     sendFile: [-1, bytes(1), -1, 0, 1],
-    wakeAfter: [-1, 1],
+    accept: [-1],
+    closeSocket: [-1],
+    endSending: [-1],
+    addressOf: [-1, 1],
+    receive: [-1, bytes(1)],
+    getOption: [-1, 1, 1, bytes(4)],
+    setOption: [-1, 1, 1, 1],
+    shutDownSocketsOf: [2 ** 31 - 1],
+    controlPoller: [1, -1, 1, 1],
   };
   for (const [name, valid] of Object.entries(calls)) {
     const call = untyped[name]!;
@@ -28,6 +37,14 @@ test('the addon refuses each argument of a wrong type or outside its range', { s
       else for (const value of [-2, 0.5, Number.NaN, 2 ** 53, Number.POSITIVE_INFINITY]) refuses(value, RangeError);
     }
   }
+});
+
+test('the addon refuses an invalid address, and pieces that are not a short list of bytes', { skip }, () => {
+  assert.equal(addon!.connect('localhost', 1), -constants.errno.EINVAL);
+  assert.throws(() => addon!.connect('127.0.0.1\0', 1), RangeError);
+  assert.throws(() => addon!.connect('127.0.0.1', 65_536), RangeError);
+  assert.throws(() => addon!.sendPieces(-1, Array<Uint8Array>(1025).fill(bytes(1))), RangeError);
+  assert.throws(() => untyped.sendPieces!(-1, ['text']), TypeError);
 });
 
 test('the addon refuses checksums that are too short for the data, and writes none', { skip }, () => {

@@ -1,4 +1,4 @@
-export { addon, addonUnavailableReason } from './addon.js';
+export { addon, addonUnavailableReason, type PollerFunctions, type SocketFunctions } from './addon.js';
 export { bootId } from './boot-id.js';
 export { systemClock, unrefClock } from './clock.js';
 export { usableCores } from './cores.js';
@@ -18,6 +18,6 @@ export { nativePackageRequire } from './native-require.js';
 export { lowerThreadPriority } from './priority.js';
 export { seededRandom, systemRandom } from './random.js';
 export { SocketDescriptor } from './socket-descriptor.js';
-export { sendFile, sendNonBlocking, setReceiveLowWatermark } from './sockets.js';
+export { SOCKET_OPTIONS, sendFile, sendNonBlocking, setReceiveLowWatermark } from './sockets.js';
 export { loadTcpSystemCalls, type TcpPeerInfo } from './tcp.js';
 export { VirtualClock } from './virtual-clock.js';

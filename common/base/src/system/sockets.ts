@@ -1,11 +1,22 @@
 import { addon } from './addon.js';
 
+/** The level and the name of socket options, as Linux numbers them on x64 and arm64. */
+export const SOCKET_OPTIONS = {
+  error: [1, 4],
+  keepAlive: [1, 9],
+  receiveLowWatermark: [1, 18],
+  noDelay: [6, 1],
+  keepAliveIdleSeconds: [6, 4],
+  keepAliveIntervalSeconds: [6, 5],
+  tcpInfo: [6, 11],
+} as const;
+
 /**
  * Lets received data wait in the kernel until there are this many bytes (SO_RCVLOWAT). Does nothing without the native
  * addon.
  */
 export function setReceiveLowWatermark(descriptor: number, bytes: number): void {
-  addon?.wakeAfter(descriptor, bytes);
+  addon?.setOption(descriptor, ...SOCKET_OPTIONS.receiveLowWatermark, bytes);
 }
 
 /**

@@ -20,7 +20,7 @@ type Batch = readonly (Request | Reply)[];
 /** A deferred notification waits at most this long. */
 const MAX_DEFERRED_MS = 20;
 /** The maximum number of deferred notifications that one channel holds back. */
-export const MAX_DEFERRED_NOTIFICATIONS = 64;
+const MAX_DEFERRED_NOTIFICATIONS = 64;
 
 /** The other thread has exited, so it is unknown whether it has run the call. */
 export class ChannelClosed extends Error {

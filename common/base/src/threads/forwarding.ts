@@ -1,8 +1,10 @@
 import { inspect } from 'node:util';
 import type { ConnectionCounter } from '../connections/index.js';
+import type { Clock } from '../env/index.js';
 import type { LogFields, Logger } from '../log/index.js';
 import type { ThreadChannel } from './channel.js';
 import type { PoolWorkerData, WorkerToPoolCalls } from './protocol.js';
+import { UnreportedConnections } from './unreported-connections.js';
 
 /** A worker's logger. The main thread writes its lines. */
 export function forwardingLogger(
@@ -32,40 +34,58 @@ export function forwardingLogger(
   };
 }
 
+interface CountedConnection {
+  readonly id: number;
+  readonly address: string;
+  readonly close: () => void;
+  /** Undefined until the first login. */
+  user: string | undefined;
+}
+
 /** Counts a worker's connections in the main thread, because the limits are those of the process. */
 export class WorkerConnectionCounter implements ConnectionCounter {
   private readonly pool: ThreadChannel<WorkerToPoolCalls>;
-  private readonly counted = new Map<object, { readonly id: number; isAnonymous: boolean }>();
-  private readonly closers = new Map<number, () => void>();
+  private readonly counted = new Map<object, CountedConnection>();
+  private readonly byId = new Map<number, CountedConnection>();
+  private readonly unreported: UnreportedConnections<CountedConnection>;
   private lastId = 0;
 
-  constructor(pool: ThreadChannel<WorkerToPoolCalls>) {
+  constructor(pool: ThreadChannel<WorkerToPoolCalls>, clock: Clock) {
     this.pool = pool;
+    this.unreported = new UnreportedConnections(clock, pool, ({ id, address, user }) => {
+      pool.notifyLater('pool.count', id, address);
+      if (user !== undefined) pool.notifyLater('pool.logIn', id, user);
+    });
   }
 
   add(connection: object, address: string, close: () => void): void {
-    const id = ++this.lastId;
-    this.counted.set(connection, { id, isAnonymous: true });
-    this.closers.set(id, close);
-    this.pool.notifyLater('pool.count', id, address);
+    const counted = { id: ++this.lastId, address, close, user: undefined };
+    this.counted.set(connection, counted);
+    this.byId.set(counted.id, counted);
+    this.unreported.add(counted);
   }
 
   logIn(connection: object, user: string): void {
     const counted = this.counted.get(connection);
-    if (counted?.isAnonymous !== true) return;
-    counted.isAnonymous = false;
-    this.pool.notifyLater('pool.logIn', counted.id, user);
+    if (counted === undefined || counted.user !== undefined) return;
+    counted.user = user;
+    if (!this.unreported.has(counted)) this.pool.notifyLater('pool.logIn', counted.id, user);
   }
 
   remove(connection: object): void {
     const counted = this.counted.get(connection);
     if (counted === undefined) return;
     this.counted.delete(connection);
-    this.closers.delete(counted.id);
-    this.pool.notifyLater('pool.uncount', counted.id);
+    this.byId.delete(counted.id);
+    if (!this.unreported.delete(counted)) this.pool.notifyLater('pool.uncount', counted.id);
+  }
+
+  /** Reports all connections now. */
+  flush(): void {
+    this.unreported.flush();
   }
 
   evict(id: number): void {
-    this.closers.get(id)?.();
+    this.byId.get(id)?.close();
   }
 }

@@ -2,13 +2,15 @@ import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { acceptedConnections } from '../connections/index.js';
 import type { Clock } from '../env/index.js';
 import type { Logger } from '../log/index.js';
-import { SocketDescriptor } from '../system/index.js';
+import { addon, SocketDescriptor } from '../system/index.js';
+import { AcceptTurn } from './accept-turn.js';
 import { ThreadChannel } from './channel.js';
 import type { ErrorClassesByName } from './errors.js';
 import {
   type PoolToWorkerCalls,
   type PoolWorkerData,
   WORKER_CONNECTION_COUNT_SLOT,
+  WORKER_DESCRIPTOR_OWNER_SLOT,
   WORKER_HEARTBEAT_COUNT_SLOT,
   WORKER_STOPPING_SLOT,
   WORKER_THREAD_ID_SLOT,
@@ -57,9 +59,10 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   /** The worker's metrics from its last response. */
   metricsText = '';
   private readonly thread: Worker;
-  private readonly counters = new Int32Array(new SharedArrayBuffer(4 * Int32Array.BYTES_PER_ELEMENT));
+  private readonly counters = new Int32Array(new SharedArrayBuffer(5 * Int32Array.BYTES_PER_ELEMENT));
   private readonly options: ThreadOptions;
   private readonly log: Logger;
+  private readonly turn: AcceptTurn;
   private readonly onLost: (cause: unknown) => void;
   private readonly handed = new Map<number, SocketDescriptor>();
   /** The objects that represent the worker's connections in `acceptedConnections`. */
@@ -78,6 +81,8 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     this.options = options;
     this.log = options.log.child({ worker: start.index });
     this.onLost = onLost;
+    this.turn = new AcceptTurn(start.turn, start.index, options.clock);
+    this.turn.reset();
     const workerData: PoolWorkerData = { ...start, counters: this.counters };
     this.thread = new Worker(options.entry, { workerData, resourceLimits: options.resourceLimits });
     this.control = new ThreadChannel(this.thread, options.errors);
@@ -100,7 +105,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
   }
 
   get connectionCount(): number {
-    return this.handed.size;
+    return this.turn.connectionCount;
   }
 
   /** Serves the worker's requests with the methods of `calls`. */
@@ -116,7 +121,10 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
         const entries = Object.entries(facts).map(([key, value]) => [key, control.errors.decode(value)]);
         this.log[level](message, Object.fromEntries(entries));
       },
-      'pool.closed': (id) => void this.handed.delete(id),
+      'pool.closed': (id) => {
+        this.handed.delete(id);
+        this.turn.setHandedCount(this.handed.size);
+      },
       'pool.count': (id, address) => {
         const connection = {};
         counted.set(id, connection);
@@ -138,6 +146,7 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     const descriptor = SocketDescriptor.duplicate(socket);
     if (descriptor === undefined) return;
     this.handed.set(++this.handedCount, descriptor);
+    this.turn.setHandedCount(this.handed.size);
     this.control.notify('pool.accept', this.handedCount, descriptor.number, kind);
   }
 
@@ -183,6 +192,8 @@ export class WorkerThread<WorkerCalls> implements PoolWorker<WorkerCalls> {
     if (parkingMs === undefined) void this.thread.terminate();
     else clock.setTimer(parkingMs, () => void this.thread.terminate());
     for (const descriptor of this.handed.values()) descriptor.shutDownIfOpen();
+    const owner = Atomics.load(this.counters, WORKER_DESCRIPTOR_OWNER_SLOT);
+    if (owner !== 0) addon?.shutDownSocketsOf(owner);
     for (const connection of this.counted.values()) acceptedConnections.remove(connection);
   }
 }

@@ -1,13 +1,22 @@
 import { createServer, type Socket } from 'node:net';
 import type { ResourceLimits } from 'node:worker_threads';
+import { assert } from '../assert/index.js';
 import type { Config } from '../config/index.js';
 import { type Clock, PeriodicTask, type Timer } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Logger } from '../log/index.js';
 import { type Metrics, sumMetricsWithoutGauges } from '../metrics/index.js';
-import { type ListeningPort, type ListenOptions, listenOn, socketDescriptorOf } from '../network/index.js';
+import {
+  descriptorCalls,
+  type ListeningPort,
+  type ListenOptions,
+  listenOn,
+  socketDescriptorOf,
+} from '../network/index.js';
+import { type AcceptTurnMemory, newAcceptTurnMemory } from './accept-turn.js';
 import type { ErrorClassesByName } from './errors.js';
 import { type PoolWorker, WorkerThread } from './pool-worker.js';
+import { SharedPort } from './shared-port.js';
 
 export interface WorkerPoolOptions<MainCalls, WorkerCalls> {
   /** The program that calls `runWorker`. The bundler finds it only in the form `new URL('./NAME.js', import.meta.url)`. */
@@ -47,7 +56,7 @@ const RESTART_DELAY_MS = 1000;
 /** After this long, a worker's previous metrics are shown, and a thread that does not exit is abandoned. */
 const RESPONSE_TIMEOUT_MS = 1000;
 
-/** Threads that all run one program, and serve the connections that the main thread accepts. */
+/** Threads that all run one program, and serve the connections of the pool's ports. */
 export class WorkerPool<MainCalls extends object, WorkerCalls> {
   private readonly options: WorkerPoolOptions<MainCalls, WorkerCalls>;
   private readonly heartbeatMs: number;
@@ -55,6 +64,8 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   /** The workers, least recently chosen first. */
   private readonly threads = new Set<WorkerThread<WorkerCalls>>();
   private readonly timers = new Set<Timer>();
+  private readonly turn: AcceptTurnMemory;
+  private sharedPort: SharedPort | undefined;
   private watchdog: PeriodicTask | undefined;
   /** The counters and histograms of lost workers. */
   private lostTotals = '';
@@ -65,6 +76,7 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   private constructor(options: WorkerPoolOptions<MainCalls, WorkerCalls>) {
     const { metrics, config } = options;
     this.options = options;
+    this.turn = newAcceptTurnMemory(options.count);
     this.heartbeatMs = (options.hangTimeoutMs ?? HANG_TIMEOUT_MS) / HEARTBEATS_PER_TIMEOUT;
     this.closeTimeoutMs = options.closeTimeoutMs ?? CLOSE_TIMEOUT_MS;
     metrics.measure('rfs_workers', 'Running worker threads', () => this.ready().length);
@@ -132,8 +144,23 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
     socket.destroy();
   }
 
-  /** Opens a TCP port, and hands its connections over as `kind`. Throws the errors of `listen`, such as EADDRINUSE. */
-  async listen({ host, port, backlog }: Omit<ListenOptions, 'onDescriptor'>, kind: string): Promise<ListeningPort> {
+  /**
+   * Opens a TCP port, and hands its connections over as `kind`. Throws the errors of `listen`, such as EADDRINUSE.
+   * @param acceptor with `workers`, the connections go to `WorkerService.acceptDescriptor` without the main thread, if the
+   * native addon is loaded. A pool may have one such port
+   */
+  async listen(
+    { host, port, backlog }: Pick<ListenOptions, 'host' | 'port' | 'backlog'>,
+    kind: string,
+    acceptor: 'main thread' | 'workers' = 'main thread',
+  ): Promise<ListeningPort> {
+    if (acceptor === 'workers' && descriptorCalls !== undefined) {
+      assert(this.sharedPort === undefined, 'the workers already accept the connections of another port');
+      const opened = await SharedPort.open({ host, port, backlog }, descriptorCalls);
+      this.sharedPort = opened;
+      for (const { control } of this.threads) control.notify('pool.listen', opened.descriptors);
+      return opened;
+    }
     const server = createServer();
     const onDescriptor = (descriptor: number) => this.handOverDescriptor(descriptor, kind, this.choose());
     const opened = await listenOn(server, { host, port, backlog, onDescriptor });
@@ -154,6 +181,8 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
       await this.within(RESPONSE_TIMEOUT_MS, thread.exited);
     });
     await Promise.all(closing);
+    // A thread that hangs could still use the descriptors.
+    if (this.runningThreads === 0) this.sharedPort?.release();
   }
 
   /** An exit of the process terminates its threads too. */
@@ -172,16 +201,17 @@ export class WorkerPool<MainCalls extends object, WorkerCalls> {
   }
 
   private spawn(index: number): WorkerThread<WorkerCalls> {
-    const { options, heartbeatMs, closeTimeoutMs } = this;
+    const { options, heartbeatMs, closeTimeoutMs, turn } = this;
     const { count, config, log } = options;
     const logs = { debug: log.writes('debug'), info: log.writes('info') };
     const data = options.data?.(index);
-    const start = { index, count, data, config: config.snapshot(), logs, heartbeatMs, closeTimeoutMs };
+    const start = { index, count, data, config: config.snapshot(), logs, heartbeatMs, closeTimeoutMs, turn };
     const thread: WorkerThread<WorkerCalls> = new WorkerThread(options, start, (cause) => this.replace(thread, cause));
     this.threads.add(thread);
     this.runningThreads++;
     void thread.exited.then(() => this.runningThreads--);
     thread.serve(options.calls(thread));
+    if (this.sharedPort !== undefined) thread.control.notify('pool.listen', this.sharedPort.descriptors);
     return thread;
   }
 

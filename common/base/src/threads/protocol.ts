@@ -1,5 +1,6 @@
 import type { ConfigSnapshot } from '../config/index.js';
 import type { LogFields } from '../log/index.js';
+import type { AcceptTurnMemory } from './accept-turn.js';
 
 /** The `workerData` of a pool's thread. */
 export interface PoolWorkerData {
@@ -12,18 +13,23 @@ export interface PoolWorkerData {
   readonly closeTimeoutMs: number;
   /** Shared memory with the cells below. The pool writes the last, and the worker the others. */
   readonly counters: Int32Array;
+  readonly turn: AcceptTurnMemory;
 }
 
 export const WORKER_HEARTBEAT_COUNT_SLOT = 0;
 /** The number of connections that the worker has taken. */
 export const WORKER_CONNECTION_COUNT_SLOT = 1;
 export const WORKER_THREAD_ID_SLOT = 2;
+/** The worker's `descriptorOwner` in the addon, or 0. */
+export const WORKER_DESCRIPTOR_OWNER_SLOT = 3;
 /** 1 once the thread is about to be terminated. */
-export const WORKER_STOPPING_SLOT = 3;
+export const WORKER_STOPPING_SLOT = 4;
 
 /** What the pool calls in each worker. */
 export interface PoolToWorkerCalls {
   'pool.accept'(id: number, descriptor: number, kind: string): void;
+  /** Makes the worker accept connections on these listening sockets, which stay open until all workers have exited. */
+  'pool.listen'(descriptors: readonly number[]): void;
   /** Closes a counted connection, because the process has too many. */
   'pool.evict'(id: number): void;
   'pool.adopt'(key: string, config: ConfigSnapshot): void;

@@ -1,12 +1,15 @@
 import { type OnReadOpts, Socket } from 'node:net';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { assert } from '../assert/index.js';
 import { type Config, configFromSnapshot, type OptionTable } from '../config/index.js';
 import { acceptedConnections } from '../connections/index.js';
 import { Lifecycle } from '../lifecycle/index.js';
 import type { LogFields, Logger } from '../log/index.js';
 import { eventLoopBusyMs, Metrics } from '../metrics/index.js';
-import { destroyOnDeadPeer } from '../network/index.js';
-import { systemClock } from '../system/index.js';
+import { descriptorCalls, destroyOnDeadPeer } from '../network/index.js';
+import { addon, systemClock } from '../system/index.js';
+import { AcceptTurn } from './accept-turn.js';
+import { PortAcceptor } from './acceptor.js';
 import { ThreadChannel } from './channel.js';
 import type { ErrorClassesByName } from './errors.js';
 import { forwardingLogger, WorkerConnectionCounter } from './forwarding.js';
@@ -14,6 +17,7 @@ import {
   type PoolToWorkerCalls,
   type PoolWorkerData,
   WORKER_CONNECTION_COUNT_SLOT,
+  WORKER_DESCRIPTOR_OWNER_SLOT,
   WORKER_HEARTBEAT_COUNT_SLOT,
   WORKER_STOPPING_SLOT,
   WORKER_THREAD_ID_SLOT,
@@ -60,6 +64,11 @@ export interface WorkerService<WorkerCalls> {
   /** What the main thread may call. */
   readonly calls: WorkerCalls;
   accept(connection: HandedOffConnection): void;
+  /**
+   * Gets a connection that this worker has accepted itself (see `WorkerPool.listen`), with TCP_NODELAY set. The service
+   * closes it with the addon's `closeSocket`, and then calls `onClosed`.
+   */
+  acceptDescriptor?(descriptor: number, onClosed: () => void): void;
 }
 
 /**
@@ -75,10 +84,11 @@ export async function runWorker<MainCalls, WorkerCalls extends object, Data = un
   const { index, count, counters, ...given } = workerData as PoolWorkerData;
   const pool = new ThreadChannel<WorkerToPoolCalls>(parentPort as MessagePort, known.errors);
   Atomics.store(counters, WORKER_THREAD_ID_SLOT, systemThreadId());
+  Atomics.store(counters, WORKER_DESCRIPTOR_OWNER_SLOT, addon?.descriptorOwner ?? 0);
   setInterval(() => Atomics.add(counters, WORKER_HEARTBEAT_COUNT_SLOT, 1), given.heartbeatMs);
   let readFacts = (): LogFields => ({});
   const log = forwardingLogger(pool, given.logs, () => readFacts());
-  const connections = new WorkerConnectionCounter(pool);
+  const connections = new WorkerConnectionCounter(pool, systemClock);
   acceptedConnections.forwardTo(connections);
   const metrics = new Metrics();
   const busy = metrics.counters(
@@ -109,9 +119,17 @@ export async function runWorker<MainCalls, WorkerCalls extends object, Data = un
           );
         service.accept({ kind, open });
       },
+      'pool.listen': (descriptors) => {
+        const accept = service.acceptDescriptor?.bind(service);
+        assert(accept !== undefined && descriptorCalls !== undefined, 'this worker cannot accept connections itself');
+        const turn = new AcceptTurn(given.turn, index, systemClock);
+        new PortAcceptor(descriptors, { calls: descriptorCalls, turn, clock: systemClock, log, accept }).start();
+      },
       'pool.evict': (id) => connections.evict(id),
       'pool.adopt': (key, newer) => config.adopt(key, configFromSnapshot(known.options, newer)),
       'pool.metrics': () => {
+        // The main thread has the metrics of connections.
+        connections.flush();
         busy.of(String(index)).count = eventLoopBusyMs() / 1000;
         return metrics.text();
       },

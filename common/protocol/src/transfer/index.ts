@@ -2,6 +2,7 @@ export { ackFlagsOf, makeAck, statusOfAckFlag, UNKNOWN_SEQNO } from './ack.js';
 export { DataConnection, type DataConnectionContext, formatPeerAddress } from './connection.js';
 export { ConnectionLost, isConnectionError } from './connection-lost.js';
 export { OpenDataConnections } from './connections.js';
+export { DescriptorSocket, descriptorTransferNetwork } from './descriptor-socket.js';
 export { handshakeChannelOf, logInAtDataPort } from './handshake.js';
 export { connectInProcess } from './loopback-connection.js';
 export { NodeTransferSocket, tcpTransferNetwork, transferNetworkOver } from './node-sockets.js';

@@ -4,10 +4,7 @@ import { type Network, socketDescriptorOf, systemNetwork } from '@rfs/base/netwo
 import { sendFile, sendNonBlocking, setReceiveLowWatermark } from '@rfs/base/system';
 import type { HandedOffConnection } from '@rfs/base/threads';
 import { ConnectionLost } from './connection-lost.js';
-import type { SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
-
-/** After this much data, a connection yields to the other connections. */
-const SLICE_BYTES = 1024 * 1024;
+import { SLICE_BYTES, type SocketHandler, type TransferNetwork, type TransferSocket } from './sockets.js';
 
 /** A socket of Node.js that receives into the memory of its user. */
 export class NodeTransferSocket implements TransferSocket {

@@ -1,5 +1,8 @@
 import type { Timer } from '@rfs/base/env';
 
+/** After receiving this much data, a connection yields to the other connections. */
+export const SLICE_BYTES = 1024 * 1024;
+
 /** The events of a socket for its user. `closed` is called once, as the last one. */
 export interface SocketHandler {
   /** The memory for the next received bytes. It is requested again after each arrival, and must not be empty. */
