@@ -24,6 +24,7 @@ const options = parseOptions({
   seconds: option.number(10),
   /** Both peers get faster for about this many files. */
   'warm-up': option.number(10_000, 0),
+  define: option.settings(),
 });
 
 const JAVA = resolve(import.meta.dirname, '../../java/SmallFiles.java');
@@ -44,7 +45,7 @@ const choice = {
   peers: options.peers,
   datanodes: 3,
   cores: SERVER_AND_LOAD_CORES,
-  properties: { 'dfs.replication': '3' },
+  properties: { 'dfs.replication': '3', ...options.define },
 };
 await withAllSystemsRunning(choice, async (peers) => {
   const args = ['-Xmx1g', '-cp', await hadoopClassPath(peers[0]!.conf), JAVA, '4096', '16'];

@@ -1,5 +1,5 @@
 /*
- * The system calls on files that Node.js has no function for. common/base/src/system/addon.ts declares the two functions, and
+ * The system calls on files that Node.js has no function for. common/base/src/system/addon.ts declares the functions, and
  * datanode/src/store/disk/system-calls.ts describes the steps.
  */
 #include "addon.h"
@@ -15,6 +15,9 @@
 #include <unistd.h>
 
 /* The headers of many systems are older than their kernels. */
+#define OPENAT2 437
+#define ONLY_CACHED 0x20
+struct open_arguments { uint64_t flags, mode, resolve; };
 #define CACHESTAT 451
 struct cachestat_range { uint64_t offset, length; };
 struct cachestat { uint64_t cached, dirty, writeback, evicted, recently_evicted; };
@@ -43,6 +46,26 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
   }
   if (!is_cached(file, position, into.iov_len)) return number(env, -EAGAIN);
   return call_result(env, preadv2(file, &into, 1, position, RWF_NOWAIT));
+}
+
+/* openat2 with RESOLVE_CACHED needs Linux 5.12. It fails with EAGAIN unless the lookup of the path needs no disk. */
+static napi_value open_cached(napi_env env, napi_callback_info info) {
+  napi_value argument;
+  char *path = NULL;
+  struct open_arguments how = {.flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK, .resolve = ONLY_CACHED};
+  bool is_read = get_arguments(env, info, 1, &argument) && get_text(env, argument, "path", &path);
+  int file = is_read ? syscall(OPENAT2, AT_FDCWD, path, &how, sizeof how) : -1;
+  napi_value result = is_read ? call_result(env, file) : NULL;
+  free(path);
+  set_owned(env, file, true);
+  return result;
+}
+
+static napi_value seek_end(napi_env env, napi_callback_info info) {
+  napi_value argument;
+  int file;
+  if (!get_arguments(env, info, 1, &argument) || !get_descriptor(env, argument, "file", &file)) return NULL;
+  return call_result(env, lseek(file, 0, SEEK_END));
 }
 
 /*
@@ -285,5 +308,6 @@ static napi_value run_steps(napi_env env, napi_callback_info info) {
 }
 
 bool export_files(napi_env env, napi_value exports) {
-  return export_function(env, exports, "readCached", read_cached) && export_function(env, exports, "runSteps", run_steps);
+  return export_function(env, exports, "readCached", read_cached) && export_function(env, exports, "openCached", open_cached) &&
+         export_function(env, exports, "seekEnd", seek_end) && export_function(env, exports, "runSteps", run_steps);
 }

@@ -15,6 +15,7 @@ test('the addon refuses each argument of a wrong type or outside its range', { s
     readCached: [-1, bytes(1), 0],
     send: [-1, bytes(1)],
     sendFile: [-1, bytes(1), -1, 0, 1],
+    seekEnd: [-1],
     accept: [-1],
     closeSocket: [-1],
     endSending: [-1],

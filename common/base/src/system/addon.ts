@@ -8,9 +8,11 @@ interface ChecksumFunctions {
   computeChunks(data: Uint8Array, bytesPerChecksum: number, checksums: Uint8Array): void;
 }
 
-/** The functions of common/base/native/files.c. `SystemCalls` in the datanode describes them. */
+/** The functions of common/base/native/files.c. `SystemCalls` and `CachedOpenCalls` in the datanode describe them. */
 interface FileFunctions {
   readCached(file: number, into: Uint8Array, position: number): number;
+  openCached(path: string): number;
+  seekEnd(file: number): number;
   runSteps(
     steps: readonly (readonly unknown[])[],
     done: (completed: number, errno: number, ...opened: number[]) => void,

@@ -1,10 +1,11 @@
 import { addon } from '@rfs/base/system';
+import { CachedOpener } from './cached-opener.js';
 import { DEFAULT_IO_CLIENT, Disk, type DiskContext } from './disk.js';
 import { DiskFile } from './disk-file.js';
 import { type FileCalls, nodeFileCalls } from './file-calls.js';
 import { BACKGROUND_IO_CLIENT, type BlockFile, type FileSystem } from './file-system.js';
 import { createLocalFileSystem } from './local-file-system.js';
-import { portableSystemCalls } from './portable-calls.js';
+import { fileSystemType, portableSystemCalls } from './portable-calls.js';
 import { type DiskSharedMemory, newDiskSharedMemory } from './scheduler/disk-state.js';
 import { type DiskLatencyTotals, IoScheduler, type IoSchedulerOptions } from './scheduler/io-scheduler.js';
 import type { IoClass } from './scheduler/policy.js';
@@ -26,6 +27,9 @@ export interface DiskSetOptions extends IoSchedulerOptions {
 /** One in this many threads is not used for disks, because other tasks such as name lookups need threads too. */
 const THREADS_PER_SPARE = 16;
 
+const defaultSystemCalls: SystemCalls =
+  addon === undefined ? portableSystemCalls : { ...addon, cachedOpens: { ...addon, fileSystemType } };
+
 /** The disks of a datanode, as one thread uses them. Each has its own scheduler, so a hung disk blocks nothing else. */
 export class DiskSet {
   /** The files for work that clients wait for, and for work that yields to them. */
@@ -39,12 +43,15 @@ export class DiskSet {
   private readonly disks: Disk[] = [];
 
   constructor(options: DiskSetOptions) {
-    const { calls = addon ?? portableSystemCalls, fileCalls = nodeFileCalls, syncsBehindWrites = true } = options;
+    const { calls = defaultSystemCalls, fileCalls = nodeFileCalls, syncsBehindWrites = true } = options;
     this.options = options;
     this.context = { calls, fileCalls, syncsBehindWrites, isServing: false };
     const diskOf = (path: string) => this.diskOf(path);
+    const local = createLocalFileSystem(diskOf, fileCalls, DEFAULT_IO_CLIENT);
+    const opener = calls.cachedOpens && new CachedOpener(calls.cachedOpens, diskOf);
     this.files = {
-      ...createLocalFileSystem(diskOf, fileCalls, DEFAULT_IO_CLIENT),
+      ...local,
+      inOrder: async (steps) => opener?.open(steps) ?? local.inOrder!(steps),
       addDisk: (directory) => this.add(directory),
     };
     this.backgroundFiles = createLocalFileSystem(diskOf, fileCalls, BACKGROUND_IO_CLIENT);

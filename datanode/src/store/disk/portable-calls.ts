@@ -37,6 +37,11 @@ export const portableSystemCalls: SystemCalls = {
   },
 };
 
+/** See `CachedOpenCalls.fileSystemType`. */
+export async function fileSystemType(directory: string): Promise<number> {
+  return (await fsp.statfs(directory)).type;
+}
+
 async function runStep(step: SystemCallStep, opened: number[]): Promise<void> {
   switch (step[0]) {
     case OPEN:

@@ -27,7 +27,19 @@ export type SystemCallStep =
 
 type RangeKind = typeof WRITEBACK | typeof PREFETCH | typeof EVICT;
 
+/** The calls that open a file on the calling thread. A result is negative, an error number, if the call has failed. */
+export interface CachedOpenCalls {
+  /** Opens a file for reading if the kernel has cached its path. The descriptor is like that of OPEN. */
+  openCached(path: string): number;
+  /** The size of an open file. */
+  seekEnd(descriptor: number): number;
+  /** The magic number of a directory's file system (statfs). */
+  fileSystemType(directory: string): Promise<number>;
+}
+
 export interface SystemCalls {
+  /** Undefined if all files must be opened on the thread pool. */
+  readonly cachedOpens?: CachedOpenCalls;
   /** Fills `into` if the range is in the page cache, without blocking. Returns the number of bytes, or less than 1. */
   readCached(descriptor: number, into: Uint8Array, position: number): number;
   /**
