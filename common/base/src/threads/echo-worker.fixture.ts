@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { defineOption, types } from '../config/index.js';
 import { acceptedConnections } from '../connections/index.js';
 import { StartRefused } from '../failure/index.js';
+import { descriptorCalls, PolledDescriptor, READABLE } from '../network/index.js';
 import { runWorker } from './index.js';
 
 export interface EchoWorkerCalls {
@@ -34,6 +35,21 @@ await runWorker<object, EchoWorkerCalls>({ options: { greeting } }, ({ index, co
       acceptedConnections.addSocket(socket);
       socket.write(String(index));
       socket.pipe(socket);
+    },
+    acceptDescriptor(descriptor, onClosed) {
+      const calls = descriptorCalls!;
+      const memory = Buffer.alloc(100);
+      calls.send(descriptor, Buffer.from(String(index)));
+      const polled = new PolledDescriptor(calls, descriptor, () => {
+        const count = calls.receive(descriptor, memory);
+        if (String(memory.subarray(0, count)) === 'crash') throw new Error('planted');
+        if (count > 0) return calls.send(descriptor, memory.subarray(0, count)) < 0;
+        polled.closed();
+        calls.closeSocket(descriptor);
+        onClosed();
+        return false;
+      });
+      polled.waitFor(READABLE);
     },
   };
 });

@@ -13,6 +13,7 @@ import { acceptedConnections } from '../connections/index.js';
 import { StartRefused } from '../failure/index.js';
 import { openLog } from '../log/index.js';
 import { Metrics } from '../metrics/index.js';
+import { descriptorCalls } from '../network/index.js';
 import { VirtualClock } from '../system/index.js';
 import type { EchoWorkerCalls } from './echo-worker.fixture.js';
 import { ChannelClosed, type PoolWorker, WorkerPool } from './index.js';
@@ -20,7 +21,16 @@ import { ChannelClosed, type PoolWorker, WorkerPool } from './index.js';
 const HANG_TIMEOUT_MS = 6000;
 const configOf = (greeting: string) => loadConfig({}, { properties: { greeting } });
 
-async function start(t: TestContext, count: number, greeting = 'hello', data = (): void => undefined) {
+const skip = descriptorCalls === undefined && 'the native addon is not loaded';
+const startSharing = (t: TestContext, count: number) => start(t, count, 'hello', undefined, 'workers');
+
+async function start(
+  t: TestContext,
+  count: number,
+  greeting = 'hello',
+  data = (): void => undefined,
+  acceptor?: 'workers',
+) {
   const [clock, metrics, config] = [new VirtualClock(), new Metrics(), configOf(greeting)];
   const lines: string[] = [];
   const lost: PoolWorker<EchoWorkerCalls>[] = [];
@@ -31,7 +41,9 @@ async function start(t: TestContext, count: number, greeting = 'hello', data = (
     calls: () => ({}),
     onLost: (worker) => lost.push(worker),
   });
-  const listener = await pool.listen({ host: '127.0.0.1', port: 0 }, 'echo');
+  const listener = await pool.listen({ host: '127.0.0.1', port: 0 }, 'echo', acceptor);
+  // The workers have received the port when they respond.
+  for (const { channel } of acceptor === undefined ? [] : pool.workers) await channel.call('greeting');
   t.after(() => {
     listener.close();
     return pool.close();
@@ -41,7 +53,7 @@ async function start(t: TestContext, count: number, greeting = 'hello', data = (
     const socket = dial();
     return { socket, index: String((await once(socket, 'data'))[0]) };
   };
-  return { pool, clock, metrics, config, lines, lost, dial, greeted };
+  return { pool, clock, metrics, config, lines, lost, listener, dial, greeted };
 }
 
 test('connections go to the worker with the fewest, and logs, metrics and settings are shared', async (t) => {
@@ -124,6 +136,58 @@ test('the peers of a worker that hangs see their connections end, and no descrip
   await victim.exited;
   assert.equal(await pool.workers[0]?.channel.call('greeting'), 'hello');
   assert.equal(readdirSync('/dev/fd').length, descriptors);
+});
+
+test('workers that accept connections themselves spread them evenly', { skip }, async (t) => {
+  const { pool, greeted } = await startSharing(t, 3);
+  const counts = (): number[] => pool.workers.map(({ connectionCount }) => connectionCount);
+  const peers = [];
+  for (let count = 0; count < 6; count++) peers.push(await greeted());
+  assert.deepEqual(counts(), [2, 2, 2]);
+  for (const { socket, index } of peers) if (index === '1') socket.destroy();
+  while (!counts().includes(0)) await turn();
+  assert.deepEqual([(await greeted()).index, (await greeted()).index], ['1', '1']);
+});
+
+test('a worker that crashes leaves no accepted descriptor, and its replacement accepts', { skip }, async (t) => {
+  const { pool, lines, greeted } = await startSharing(t, 1);
+  const descriptors = readdirSync('/dev/fd').length;
+  const victim = pool.workers[0] as PoolWorker<EchoWorkerCalls>;
+  const [first, second] = [await greeted(), await greeted()];
+  first.socket.write('crash');
+  await Promise.all([once(first.socket, 'close'), once(second.socket, 'close'), victim.exited]);
+  assert.match(lines.join(''), /planted.*a worker thread is lost/);
+  await once((await greeted()).socket.end(), 'close');
+  assert.equal(readdirSync('/dev/fd').length, descriptors);
+});
+
+test('another worker accepts while the holder of the turn hangs, whose connections then end', { skip }, async (t) => {
+  const pipe = makePipe(t);
+  const { pool, clock, lost, greeted } = await startSharing(t, 2);
+  const taken = await greeted();
+  const victim = pool.workers.find(({ index }) => String(index) === taken.index) as PoolWorker<EchoWorkerCalls>;
+  victim.channel.notify('block', pipe);
+  const writer = await open(pipe, 'w');
+  const others = [await greeted(), await greeted(), await greeted()];
+  assert.ok(others.every(({ index }) => index !== taken.index));
+  // The healthy worker's heartbeats come in real time.
+  while (lost.length === 0) {
+    clock.advance(HANG_TIMEOUT_MS / 6);
+    await sleep(HANG_TIMEOUT_MS / 12);
+  }
+  assert.deepEqual(lost, [victim]);
+  if (!taken.socket.closed) await once(taken.socket, 'close');
+  assert.equal(String((await once(others[0]!.socket.end('alive'), 'data'))[0]), 'alive');
+  await writer.close();
+  await victim.exited;
+});
+
+test('a shared port that is closed refuses new connections, and keeps its open ones', { skip }, async (t) => {
+  const { listener, dial, greeted } = await startSharing(t, 2);
+  const { socket } = await greeted();
+  listener.close();
+  assert.equal((await once(dial(), 'error'))[0].code, 'ECONNREFUSED');
+  assert.equal(String((await once(socket.end('alive'), 'data'))[0]), 'alive');
 });
 
 test('the start of a pool throws what the start of a worker throws', async (t) => {
