@@ -2,6 +2,8 @@ import type { HadoopSettings } from './cluster.js';
 import { type DiskSpeed, type LocalFileSystemOptions, minDiskServiceSeconds } from './emulated-disk.js';
 
 export const MIB = 1024 * 1024;
+/** Writers wait when a disk has this many dirty bytes. */
+export const DIRTY_LIMIT_BYTES = 128 * MIB;
 /** The size of the files that are read, and their number. */
 export const [FILE_LENGTH, FILES] = [64 * MIB, 8];
 /** The size of a column chunk, and the number of columns in a file. */
@@ -56,6 +58,7 @@ const ALL = {
     limit: (disk) => minDiskServiceSeconds(disk, 1, 0),
     apache: [{}, { 'dfs.datanode.sync.behind.writes': true }],
   },
+  shared: { title: 'preads of 1 MB beside a bulk writer, per second', apache: [{}] },
   restart: { title: 'disk time until it serves after a clean stop, s', apache: [{}] },
   equal: {
     title: 'writes with four equal disks, MB/s',
