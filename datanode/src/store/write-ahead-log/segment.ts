@@ -77,6 +77,8 @@ export class LogSegment {
    * @param kind `clear` changes the key, and keeps the file with its old content for the next records
    */
   async empty(kind: 'clear' | 'remove'): Promise<void> {
+    // After a failure, the file may have no name or another key. So even an unused segment counts as full until a retry succeeds.
+    this.acceptedBytes = this.capacityBytes;
     await this.commits.add(null, { kind });
     this.acceptedBytes = LOG_PAGE_BYTES;
   }

@@ -249,6 +249,31 @@ test('a checkpoint removes the log within a minute, and one whose sync has faile
   await scene.assertStored(1, 2);
 });
 
+test('an empty segment whose removal has failed halfway gets no records', async (t) => {
+  const scene = await startScene(t);
+  const { syncDirectory } = scene.files;
+  const checkpoint = async (isDone: () => boolean): Promise<void> => {
+    do {
+      (scene.store.clock as VirtualClock).advance(60_000);
+      await new Promise(setImmediate);
+    } while (!isDone());
+  };
+  await scene.writeAll(1, RECORDS_PER_SEGMENT + 1);
+  const { log } = scene.store.volumes[0]!;
+  await until(() => !log!.has(1 as BlockId));
+  await new Promise(setImmediate);
+  await checkpoint(() => !log!.has((RECORDS_PER_SEGMENT + 1) as BlockId));
+  scene.files.syncDirectory = () => Promise.reject(new Error('no descriptor'));
+  await checkpoint(() => scene.events.includes('no checkpoint: no descriptor'));
+  scene.files.syncDirectory = syncDirectory;
+  await scene.write(20);
+  await checkpoint(() => true);
+  await scene.write(21);
+  scene.lose(21);
+  await scene.crash();
+  await scene.assertStored(20, 21);
+});
+
 test('a failed sync of the log fails the write, which is not reported', async (t) => {
   const scene = await startScene(t);
   await scene.write(1);
