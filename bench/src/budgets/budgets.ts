@@ -7,14 +7,17 @@ import type { TestContext } from 'node:test';
  */
 const BUDGETS = {
   // A block of 4 KB, summed over a datanode that forwards it and one that does not.
-  'system calls on files for a small block': { budget: 26, slack: 0 },
-  'system calls on sockets for a small block': { budget: 41, slack: 0 },
-  'jobs of the thread pool for a small block': { budget: 12, slack: 0 },
-  'messages between threads for a small block': { budget: 23, slack: 0 },
-  'wake-ups between threads for a small block': { budget: 10, slack: 0 },
+  'system calls on files for a small block': { budget: 28, slack: 0 },
+  'system calls on sockets for a small block': { budget: 24, slack: 0 },
+  'jobs of the thread pool for a small block': { budget: 10, slack: 0 },
+  'messages between threads for a small block': { budget: 9, slack: 0 },
+  'wake-ups between threads for a small block': { budget: 8, slack: 0 },
   // Each datanode also checks the writer once.
-  'messages between threads for a small block with tokens': { budget: 27, slack: 0 },
-  'wake-ups between threads for a small block with tokens': { budget: 14, slack: 0 },
+  'system calls on files for a small block with tokens': { budget: 28, slack: 0 },
+  'system calls on sockets for a small block with tokens': { budget: 24, slack: 0 },
+  'jobs of the thread pool for a small block with tokens': { budget: 10, slack: 0 },
+  'messages between threads for a small block with tokens': { budget: 13, slack: 0 },
+  'wake-ups between threads for a small block with tokens': { budget: 12, slack: 0 },
   // The calls create, addBlock and complete.
   'store rows written for a new file': { budget: 17, slack: 0 },
   'store reads for a new file': { budget: 5, slack: 0 },

@@ -16,23 +16,23 @@ const FILES = 25;
 const DATA = Buffer.alloc(4096, 'rfs');
 const skip = process.getuid?.() !== 0 && 'strace needs root to attach to the datanodes';
 
-test('datanodes stay within their budgets for a block of 4 KB with two replicas', { skip }, async (t) => {
-  const blocks = await traceCluster({});
-  for (const [kind, name] of [
-    ['file', 'system calls on files for a small block'],
-    ['socket', 'system calls on sockets for a small block'],
-    ['job', 'jobs of the thread pool for a small block'],
-    ['message', 'messages between threads for a small block'],
-    ['wake-up', 'wake-ups between threads for a small block'],
-  ] as const)
-    await checkBudget(t, name, medianTally(blocks, kind), 1);
-});
+const COUNTS = [
+  ['file', 'system calls on files'],
+  ['socket', 'system calls on sockets'],
+  ['job', 'jobs of the thread pool'],
+  ['message', 'messages between threads'],
+  ['wake-up', 'wake-ups between threads'],
+] as const;
 
-test('datanodes stay within their budgets for such a block with block tokens', { skip }, async (t) => {
-  const blocks = await traceCluster({ 'dfs.block.access.token.enable': 'true' });
-  await checkBudget(t, 'messages between threads for a small block with tokens', medianTally(blocks, 'message'), 1);
-  await checkBudget(t, 'wake-ups between threads for a small block with tokens', medianTally(blocks, 'wake-up'), 1);
-});
+for (const [block, settings] of [
+  ['a small block', {}],
+  ['a small block with tokens', { 'dfs.block.access.token.enable': 'true' }],
+] as const) {
+  test(`datanodes stay within their budgets for ${block}, of 4 KB with two replicas`, { skip }, async (t) => {
+    const blocks = await traceCluster(settings);
+    for (const [kind, count] of COUNTS) await checkBudget(t, `${count} for ${block}`, medianTally(blocks, kind), 1);
+  });
+}
 
 /** Starts a cluster with additional settings, and returns what its datanodes have done for each block. */
 async function traceCluster(settings: Readonly<Record<string, string>>): Promise<Event[][]> {
@@ -116,7 +116,7 @@ function eventOf(line: string, namenode: string): Event | undefined {
   if (kind !== undefined) return { kind, name };
   const isSocket = call === 'socket' || /^\d+<TCP/.test(args);
   // The event loop, the allocator, and the division of the received bytes.
-  if (/^(epoll_|mmap)/.test(call) || /^\d+<anon_inode/.test(args) || (isSocket && call === 'read')) return undefined;
+  if (/^(epoll_|mmap)/.test(call) || /^\d+<anon_inode/.test(args) || (isSocket && /^(read|recvfrom)$/.test(call))) return undefined;
   // Reports and digests are batched, and the workers' watchdog is periodic.
   if (args.includes(`->${namenode}]`) || /rfs-digests|schedstat/.test(args)) return undefined;
   return { kind: isSocket ? 'socket' : 'file', name: call };
