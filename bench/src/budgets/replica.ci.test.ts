@@ -116,7 +116,8 @@ function eventOf(line: string, namenode: string): Event | undefined {
   if (kind !== undefined) return { kind, name };
   const isSocket = call === 'socket' || /^\d+<TCP/.test(args);
   // The event loop, the allocator, and the division of the received bytes.
-  if (/^(epoll_|mmap)/.test(call) || /^\d+<anon_inode/.test(args) || (isSocket && /^(read|recvfrom)$/.test(call))) return undefined;
+  if (/^(epoll_|mmap)/.test(call) || /^\d+<anon_inode/.test(args) || (isSocket && /^(read|recvfrom)$/.test(call)))
+    return undefined;
   // Reports and digests are batched, and the workers' watchdog is periodic.
   if (args.includes(`->${namenode}]`) || /rfs-digests|schedstat/.test(args)) return undefined;
   return { kind: isSocket ? 'socket' : 'file', name: call };

@@ -1,5 +1,5 @@
 import { chunkCount, computeChunkCrcs } from '@rfs/base/checksum';
-import { HEARTBEAT_SEQNO, MAX_PACKET_HEAD_BYTES, writePacketHead } from '@rfs/protocol/transfer';
+import { HEARTBEAT_SEQNO, MAX_PACKET_HEAD_BYTES, SendBufferPool, writePacketHead } from '@rfs/protocol/transfer';
 
 const BYTES_PER_SUM = 4;
 
@@ -104,6 +104,12 @@ function dataStart(shape: PacketSize): number {
   return MAX_PACKET_HEAD_BYTES + shape.chunks * BYTES_PER_SUM;
 }
 
+/**
+ * The packet memory of this thread's closed streams. PERF: new memory for each small file would cause a full garbage collection
+ * every 70 files.
+ */
+const spare = new SendBufferPool();
+
 /** The memory for the packets of one stream. It is reused when they are acknowledged. */
 export class OutgoingPacketPool {
   private readonly shape: PacketSize;
@@ -115,11 +121,16 @@ export class OutgoingPacketPool {
 
   take(): Buffer {
     const { chunks, bytesPerChecksum } = this.shape;
-    return this.free.pop() ?? Buffer.allocUnsafeSlow(dataStart(this.shape) + chunks * bytesPerChecksum);
+    return this.free.pop() ?? spare.take(dataStart(this.shape) + chunks * bytesPerChecksum);
   }
 
   give(packet: OutgoingPacket): void {
     if (!packet.abandoned) this.free.push(packet.buffer);
+  }
+
+  /** Leaves the memory of the acknowledged packets to later streams. The others may still be in a socket's queue. */
+  release(): void {
+    for (const buffer of this.free.splice(0)) spare.give(buffer);
   }
 }
 

@@ -66,6 +66,7 @@ export class ReplicatedWriter implements BlockWriter {
 
   close(): void {
     this.streamer.close();
+    this.memory.release();
   }
 
   /** A full block stays open, so that an hsync still reaches it. Hadoop's client ends it at once, and then syncs nothing. */

@@ -78,6 +78,7 @@ export class StripedWriter implements BlockWriter {
 
   close(): void {
     this.group?.abort();
+    this.packets.memory.release();
   }
 
   /** After an error, nothing more is written. */

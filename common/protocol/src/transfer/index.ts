@@ -11,5 +11,6 @@ export type { Packet } from './packet.js';
 export { encodePacketBuffers, HEARTBEAT_SEQNO, MAX_PACKET_HEAD_BYTES, writePacketHead } from './packet-head.js';
 export { ReceiveBuffer } from './receive-buffer.js';
 export { ReceiveSegmentPool } from './receive-segments.js';
+export { SendBufferPool } from './send-buffer-pool.js';
 export type { RestartableTimer, SocketHandler, TransferNetwork, TransferSocket } from './sockets.js';
 export { parentSpanOfRequest, traceInfoOf } from './trace-info.js';
