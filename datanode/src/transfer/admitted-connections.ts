@@ -10,6 +10,7 @@ const MAX_UNREPORTED = 32 * MAX_UNREPORTED_CONNECTIONS;
 interface Admission {
   readonly id: number;
   readonly user: string;
+  readonly maxConnections: number;
 }
 
 /** A worker's connections that count for a limit of the datanode (dfs.datanode.max.transfer.threads). */
@@ -23,7 +24,9 @@ export class AdmittedConnections {
   constructor(main: ThreadChannel<MainThreadConnectionCalls>, counters: TransferCounters, clock: Clock) {
     this.main = main;
     this.counters = counters;
-    this.unreported = new UnreportedConnections(clock, main, ({ id, user }) => main.notifyLater('admit', id, user));
+    this.unreported = new UnreportedConnections(clock, main, ({ id, user, maxConnections }) =>
+      main.notifyLater('admit', id, user, maxConnections),
+    );
   }
 
   /**
@@ -41,18 +44,23 @@ export class AdmittedConnections {
       flushNearLimit();
       counters.add('connections', -1);
     });
-    const admission = { id, user };
+    const admission = { id, user, maxConnections };
     counters.add('connections', 1);
     const isOverLimit = counters.connections > maxConnections;
     if (!isOverLimit) unreported.add(admission);
     flushNearLimit();
-    return isOverLimit ? main.call('admit', id, user) : true;
+    return isOverLimit ? main.call('admit', id, user, maxConnections) : true;
   }
 
   /** Admits a UNIX domain socket connection. Resolves to its id, or undefined if it exceeds the limit. */
   async admitLocal(connection: DataConnection, userId: number): Promise<number | undefined> {
     const id: number = this.add(connection, () => this.main.notify('leave', id));
     return (await this.main.call('admitLocal', id, userId)) ? id : undefined;
+  }
+
+  /** Reports all connections to the main thread now, as is needed when the limit has been lowered. */
+  flush(): void {
+    this.unreported.flush();
   }
 
   /** Closes a connection to make room for another one. */

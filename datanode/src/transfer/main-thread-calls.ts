@@ -72,8 +72,11 @@ export interface MainThreadWriteCalls {
 
 /** Calls about connection limits. The worker assigns each `connection` id and never reuses it. */
 export interface MainThreadConnectionCalls {
-  /** Admits a data port connection, possibly by evicting another. Returns false if it exceeds the limit. */
-  admit(connection: number, user: string): boolean;
+  /**
+   * Admits a data port connection, possibly by evicting another. Returns false if it exceeds the limit.
+   * @param maxConnections the limit when the connection sent its request, which may have been a second ago
+   */
+  admit(connection: number, user: string, maxConnections: number): boolean;
   /** Admits a UNIX domain socket connection. Returns false if it exceeds the limit. */
   admitLocal(connection: number, userId: number): boolean;
   /** Releases a closed connection and removes its shared memory segment. */

@@ -44,11 +44,11 @@ export class ConnectionLimits {
       for (const admitted of connections.values()) this.remove(admitted);
     });
     return {
-      admit(id, user) {
+      admit(id, user, maxConnections) {
         const admitted = {};
         connections.set(id, admitted);
         // Running transfers are not evicted after the limit was lowered.
-        ofUsers.max = Math.max(settings.maxConnections, ofUsers.size);
+        ofUsers.max = Math.max(maxConnections, ofUsers.size);
         ofUsers.add(admitted, user, () => worker.channel.notify('evict', id));
         return ofUsers.has(admitted);
       },

@@ -77,6 +77,7 @@ export interface DataWorkerOptions {
 /** One worker's side of a datanode: everything that touches the contents of blocks. */
 export class DataWorker {
   readonly context: DataConnectionContext;
+  readonly admissions: AdmittedConnections;
   readonly dataPort: TransferServer;
   readonly domainSocket: DomainSocketServer;
   /** For clients within this thread. */
@@ -89,7 +90,6 @@ export class DataWorker {
   private readonly options: DataWorkerOptions;
   private readonly counters: TransferCounters;
   private readonly access: BlockAccessControl;
-  private readonly admissions: AdmittedConnections;
   private readonly writes: ActiveReplicaWrites;
   private readonly tasks = new Map<number, AbortController>();
   /** Until when each address counts as that of a datanode, in monotonic ms. */

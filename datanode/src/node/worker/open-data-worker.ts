@@ -43,6 +43,7 @@ export async function openDataWorker(
     keptReplicas: replicaFileCacheCapacity(await diskSet.files.descriptorLimit()),
   });
   worker.calls.update(data.state);
+  config.onAdopt(() => worker.admissions.flush());
   lifecycle.add('transfers', () => worker.close());
   return worker;
 }

@@ -18,5 +18,5 @@ process.dlopen = (module, file, ...rest) => {
 END
 # Node.js does not free its memory at exit, so a leak check would fail. With CI=true, a skipped test fails.
 LD_PRELOAD=$(gcc -print-file-name=libasan.so) ASAN_OPTIONS=detect_leaks=0 NODE_OPTIONS="--require $work/hook.cjs" CI=true \
-  run_tests "the tests of the addon's users" common/base/src/{system/addon,checksum} common/protocol/src/transfer datanode/src/{store/disk,transfer/sending}
+  run_tests "the tests of the addon's users" common/base/src/{system/addon,checksum,threads} common/protocol/src/transfer datanode/src/{store/disk,transfer/sending}
 [ -e "$work/loaded" ] || wrong "the tests have not loaded the addon with sanitizers"
