@@ -3,8 +3,6 @@ import type { Random } from '@rfs/base/env';
 const KIB = 1024;
 /** The replication factors that files get. */
 export const REPLICATION_FACTORS = [2, 3, 4];
-/** dfs.blocksize, as workload.sh sets it. */
-export const BLOCK_BYTES = 256 * KIB;
 /** The directory of the workload, which is a bucket and the root of the mount too. */
 export const WORKLOAD_ROOT = '/mixed';
 /** The directories that get files. workload.sh gives them their policies. */
