@@ -20,11 +20,14 @@ export function checkDeletionsOf(
     const response = heartbeat(request, address);
     const commands = isFailure(response) ? [] : response.cmds;
     const { datanodeUuid, hostName } = request.registration.datanodeID;
-    for (const { blockId } of commands.flatMap(({ blkCmd }) =>
+    for (const { blockId, genStamp } of commands.flatMap(({ blkCmd }) =>
       blkCmd?.action === Action.INVALIDATE ? blkCmd.blocks : [],
     )) {
-      for (const { machine, data, record } of ledger.scanDisks()(blockId))
-        if (machine.uuid === datanodeUuid && record !== undefined) ledger.condemned.add(data);
+      for (const { machine, data, record, stamp, isFinalized } of ledger.scanDisks()(blockId)) {
+        // An unfinalized replica may get its record before the command is executed.
+        const mayBeLogged = record !== undefined || (!isFinalized && stamp === genStamp);
+        if (machine.uuid === datanodeUuid && mayBeLogged) ledger.condemned.add(data);
+      }
       const { replicas = [], redundancy } = blocks.inspect(blockId as BlockId) ?? {};
       const deleted = replicas.find(({ storage }) => storage.datanode.uuid === datanodeUuid);
       if (typeof redundancy !== 'number' || deleted === undefined) continue;

@@ -60,7 +60,7 @@ export class Ledger {
   onFlush: ((pipeline: readonly DatanodeMachine[]) => void) | undefined;
   /** The unfinalized replicas that former writers have left. They count for nothing. */
   readonly forgeries: { isIn(replica: DiskReplica): boolean }[] = [];
-  /** The data files of replicas whose deletion was commanded while a write-ahead log had them. They leave it unsynced. */
+  /** The data files of replicas whose deletion was commanded before they left a write-ahead log. They leave it unsynced. */
   readonly condemned = new WeakSet<SimInode>();
   /** True once a disk has failed, lost unsynced data or had a bit flipped. */
   hasLosses = false;
