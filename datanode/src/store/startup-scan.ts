@@ -84,6 +84,7 @@ export async function scanVolumeAtStartup(
       }),
     );
   const restored = await replayWriteAheadLog(files, volume, (path, error) => sink.skipped(path, error, volume));
+  volume.restoredCount = restored.size;
   const scan = { files, volume, sink, restored, guard: guardReplicas };
   const bootFile = `${volume.directory}/current/${BOOT_FILE}`;
   const bootId = (await files.bootId()) ?? '';

@@ -150,7 +150,10 @@ export class BlockPool {
           log.error('an operation on a replica has met a bug; report it', { block: idToText(blockId), error }),
         fileSkipped: (path, error) => log.warn('a file that cannot be used was skipped', { path, error }),
         checkpointFailed: ({ directory }, error) =>
-          log.warn('a write-ahead log could not be emptied, so small files may be slow', { directory, error }),
+          log.warn('the program "sync" or the disk has failed to empty a write-ahead log, so small files may be slow', {
+            directory,
+            error,
+          }),
         volumeFailed: (volume, volumes) => volumeFailed(volume, volumes, events, options),
       },
     };
@@ -193,6 +196,7 @@ export class BlockPool {
     log.info('opened the replicas', {
       pool: namespace.blockPoolId,
       replicas: store.finalizedCount,
+      restoredFromLogs: store.volumes.reduce((sum, { restoredCount }) => sum + restoredCount, 0),
       fromSavedMaps: store.hasUnverifiedVolumes,
       tookMs: Math.round(clock.monotonicMs() - beganMs),
     });

@@ -169,9 +169,10 @@ export async function readFileRange(
   return into.subarray(0, await readFileInto(file, into, position, client));
 }
 
-export function writeFileRange(file: BlockFile, bytes: Uint8Array, position: number): Promise<void> {
+/** Writes the bytes, or several pieces one after another. */
+export function writeFileRange(file: BlockFile, bytes: Uint8Array | Uint8Array[], position: number): Promise<void> {
   return new Promise((resolve, reject) => {
-    file.write([bytes], position, (error) => (error === null ? resolve() : reject(error)));
+    file.write([bytes].flat(), position, (error) => (error === null ? resolve() : reject(error)));
   });
 }
 

@@ -44,6 +44,8 @@ export class Volume {
   readonly parityMismatches: PersistentBlockSet;
   /** Undefined until `ReplicaStore.logOf` creates it. */
   log: WriteAheadLog | undefined;
+  /** The number of replicas that the startup has restored from the write-ahead log. */
+  restoredCount = 0;
   /** True if the startup scan could not load a replica that may be intact. */
   hasSkippedReplicas = false;
   /** True while the finalized replicas are known from a saved map, which has not been compared with the disk yet. */

@@ -11,6 +11,8 @@ export const LOG_PAGE_BYTES = 4096;
  * replica is never taken for a record.
  */
 export const LOG_KEY_BYTES = 16;
+/** It must not be changed. */
+export const ZERO_PAGE = new Uint8Array(LOG_PAGE_BYTES);
 const MAGIC = Buffer.from('rfslog01', 'latin1');
 const HEADER_CRC_AT = MAGIC.length + LOG_KEY_BYTES;
 /** A record has the key, a CRC of the rest, the block id, the generation stamp and two lengths. */
@@ -35,21 +37,27 @@ export function logSegmentPaths({ tmp }: BlockPoolDirectories): string[] {
 
 /** The first page of a segment. */
 export function encodeLogHeader(key: Uint8Array): Buffer {
-  const page = Buffer.concat([MAGIC, key], LOG_PAGE_BYTES);
+  const page = Buffer.alloc(LOG_PAGE_BYTES);
+  page.set(MAGIC);
+  page.set(key, MAGIC.length);
   page.writeUInt32BE(crc32c(page.subarray(0, HEADER_CRC_AT)), HEADER_CRC_AT);
   return page;
 }
 
 /** The pages of a record. The first {@link LOG_KEY_BYTES} are left for the key of its segment. */
 export function encodeLogRecord({ blockId, generationStamp, data, meta }: LogRecord): Buffer {
-  const head = new ByteWriter(CONTENT_AT);
-  head.bytes(new Uint8Array(FIELDS_AT));
-  head.id64(blockId);
-  head.id64(generationStamp);
-  head.uint32(data.length);
-  head.uint32(meta.length);
   const endBytes = CONTENT_AT + data.length + meta.length;
-  const pages = Buffer.concat([head.written(), data, meta], Math.ceil(endBytes / LOG_PAGE_BYTES) * LOG_PAGE_BYTES);
+  const paddedBytes = Math.ceil(endBytes / LOG_PAGE_BYTES) * LOG_PAGE_BYTES;
+  const writer = new ByteWriter(paddedBytes);
+  writer.bytes(ZERO_PAGE.subarray(0, FIELDS_AT));
+  writer.id64(blockId);
+  writer.id64(generationStamp);
+  writer.uint32(data.length);
+  writer.uint32(meta.length);
+  writer.bytes(data);
+  writer.bytes(meta);
+  writer.bytes(ZERO_PAGE.subarray(0, paddedBytes - endBytes));
+  const pages = writer.written();
   pages.writeUInt32BE(crc32c(pages.subarray(FIELDS_AT, endBytes)), LOG_KEY_BYTES);
   return pages;
 }

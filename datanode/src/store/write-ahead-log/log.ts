@@ -1,13 +1,20 @@
 import type { Clock, Random, Timer } from '@rfs/base/env';
 import type { BlockId } from '@rfs/base/ids';
 import type { FileSystem } from '../disk/file-system.js';
+import type { BlockPoolDirectories } from '../disk/layout.js';
 import { isOutOfSpace, isResourceExhausted } from '../disk/resource-exhaustion.js';
-import type { Volume } from '../volumes/volume.js';
 import { encodeLogRecord, type LogRecord, logSegmentPaths } from './format.js';
 import { LogSegment } from './segment.js';
 
 /** The interval of the checkpoints that remove a segment, with its copies of data that may have been deleted. */
 const CHECKPOINT_INTERVAL_MS = 60_000;
+
+/** What a log needs of its volume. */
+interface LoggedVolume {
+  readonly directory: string;
+  readonly directories: BlockPoolDirectories;
+  readonly failure: Error | null;
+}
 
 export interface WriteAheadLogOptions {
   readonly files: FileSystem;
@@ -26,7 +33,7 @@ export interface WriteAheadLogOptions {
  * its replica is finalized and unchanged, so it must be cancelled before any change.
  */
 export class WriteAheadLog {
-  private readonly volume: Volume;
+  private readonly volume: LoggedVolume;
   private readonly options: WriteAheadLogOptions;
   private active: LogSegment;
   /** It is either unused, or waits for its checkpoint. */
@@ -41,7 +48,7 @@ export class WriteAheadLog {
   private timer: Timer | undefined;
   private readonly closing = new AbortController();
 
-  constructor(volume: Volume, options: WriteAheadLogOptions) {
+  constructor(volume: LoggedVolume, options: WriteAheadLogOptions) {
     const { files, random, segmentBytes } = options;
     const [first, second] = logSegmentPaths(volume.directories);
     this.volume = volume;
@@ -56,7 +63,7 @@ export class WriteAheadLog {
 
   /**
    * Makes a record durable, and then runs `install`, which must move the replica's files to `finalized`. Returns false,
-   * without running it, if the log or the disk is full. Throws the disk's other errors.
+   * without running it, if the log or the disk is full, or the log's file is lost. Throws the disk's other errors.
    */
   async add(record: LogRecord, install: () => Promise<void>): Promise<boolean> {
     const pages = encodeLogRecord(record);
@@ -64,7 +71,7 @@ export class WriteAheadLog {
     if (!this.active.hasRoomFor(pages) && !this.active.isUnused) this.beginCheckpoint('clear');
     if (!this.active.hasRoomFor(pages)) return false;
     const adding = this.active.add(record.blockId, pages).then(
-      () => install().then(() => true),
+      (isLogged) => (isLogged ? install().then(() => true) : false),
       (error: Error) => (isOutOfSpace(error) ? false : Promise.reject(error)),
     );
     this.adding.add(adding);

@@ -5,11 +5,13 @@ import { writeFileRange } from '../content/integrity.js';
 import { isMediaError } from '../disk/disk-errors.js';
 import type { FileSystem } from '../disk/file-system.js';
 import { parseReplicaFileName, type ReplicaFileName } from '../disk/layout.js';
+import { isOutOfSpace } from '../disk/resource-exhaustion.js';
 import { replicaPaths } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
+import { syncReplica } from '../writing/fsync.js';
 import { decodeLogSegment, type LogRecord, logSegmentPaths } from './format.js';
 
-/** The number of replicas that are compared at once. */
+/** The number of replicas that are restored at once. */
 const PARALLEL_REPLICAS = 8;
 
 /** A file of a replica in `rbw` or `finalized`. */
@@ -43,16 +45,19 @@ export async function replayWriteAheadLog(
           const found = [unfinished, finalized].flatMap((listing) => listing.get(record.blockId) ?? []);
           if (await restore(files, directory, record, found)) restored.add(record.blockId);
         });
+        await volume.syncFinalized(records[0]!.blockId);
       }
     }
-    // Intact files may still be unsynced too, if only the process has crashed.
-    await files.syncFileSystem(volume.directory, new AbortController().signal);
+    await volume.syncRbw();
     for (const path of paths) await files.remove(path);
     await files.syncDirectory(tmp);
   } catch (error) {
     const next = `Repair the cause, or remove ${paths.join(' and ')}, which may lose this volume's newest small replicas`;
-    (error as Error).message = `The write-ahead log cannot be replayed: ${(error as Error).message}. ${next}`;
-    throw error;
+    const failure = new Error(`The write-ahead log cannot be replayed: ${(error as Error).message}. ${next}`, {
+      cause: error,
+    });
+    // A lack of space concerns only this volume, unlike one of descriptors or memory.
+    throw Object.assign(failure, { code: isOutOfSpace(error) ? undefined : (error as NodeJS.ErrnoException).code });
   }
   return restored;
 }
@@ -93,7 +98,7 @@ async function listReplicaFiles(files: FileSystem, directory: string): Promise<M
 }
 
 /**
- * Makes the record's files the only ones of its block, unless the block has a newer replica. Returns true if it wrote one.
+ * Makes the record's files the only ones of its block and syncs them, unless the block has a newer replica. Returns true if it wrote one.
  * @param found all files of the block on this volume
  */
 async function restore(
@@ -114,5 +119,7 @@ async function restore(
     await withOpenFile(files, paths[kind], 'create', (file) => writeFileRange(file, record[kind], 0));
     hasWritten = true;
   }
+  // Intact files are unsynced too, if only the process has crashed.
+  await syncReplica(files, paths);
   return hasWritten;
 }

@@ -4,7 +4,7 @@ import type { BlockId } from '@rfs/base/ids';
 import { syncOpenFile, writeFileRange } from '../content/integrity.js';
 import type { BlockFile, FileSystem } from '../disk/file-system.js';
 import { GroupCommit } from '../disk/group-commit.js';
-import { encodeLogHeader, LOG_KEY_BYTES, LOG_PAGE_BYTES } from './format.js';
+import { encodeLogHeader, LOG_KEY_BYTES, LOG_PAGE_BYTES, ZERO_PAGE } from './format.js';
 
 /** A segment's file grows in this many steps. PERF: a sync of allocated space needs no commit of the file system's journal. */
 const GROWTH_STEPS = 16;
@@ -29,6 +29,8 @@ export class LogSegment {
   private readonly positions = new Map<BlockId, number>();
   private readonly commits = new GroupCommit<null, Change>((_, changes) => this.commit(changes));
   private file: BlockFile | undefined;
+  /** True if another program has removed or cut the file, as a job that cleans `tmp` does. */
+  private isLost = false;
   /** Undefined until the file has a durable name and header. */
   private key: Uint8Array | undefined;
   /** The ends of the records that were accepted, of those that were written, and of the file. */
@@ -61,10 +63,14 @@ export class LogSegment {
     return this.acceptedBytes + pages.length <= this.capacityBytes;
   }
 
-  /** @param pages a record for which there is room. Its block must have no other record */
-  add(blockId: BlockId, pages: Buffer): Promise<void> {
+  /**
+   * Returns false if the file is lost, and takes no records until it is emptied.
+   * @param pages a record for which there is room. Its block must have no other record
+   */
+  async add(blockId: BlockId, pages: Buffer): Promise<boolean> {
     this.acceptedBytes += pages.length;
-    return this.commits.add(null, { kind: 'add', blockId, pages });
+    await this.commits.add(null, { kind: 'add', blockId, pages });
+    return !this.isLost;
   }
 
   /** Invalidates the record of a block by overwriting its first page, which needs no space. */
@@ -79,7 +85,7 @@ export class LogSegment {
   async empty(kind: 'clear' | 'remove'): Promise<void> {
     // After a failure, the file may have no name or another key. So even an unused segment counts as full until a retry succeeds.
     this.acceptedBytes = this.capacityBytes;
-    await this.commits.add(null, { kind });
+    await this.commits.add(null, { kind: this.isLost ? 'remove' : kind });
     this.acceptedBytes = LOG_PAGE_BYTES;
   }
 
@@ -100,7 +106,7 @@ export class LogSegment {
     if (added.length > 0) await this.append(added);
     for (const { blockId } of cancelled) {
       const position = this.positions.get(blockId);
-      if (position !== undefined) await writeFileRange(this.file!, Buffer.alloc(LOG_PAGE_BYTES), position);
+      if (position !== undefined) await writeFileRange(this.file!, ZERO_PAGE, position);
     }
     await syncOpenFile(this.file!, LOG_IO_CLIENT);
     for (const { blockId } of cancelled) this.positions.delete(blockId);
@@ -108,16 +114,22 @@ export class LogSegment {
 
   private async append(records: readonly { readonly blockId: BlockId; readonly pages: Buffer }[]): Promise<void> {
     if (this.key === undefined) await this.writeNewKey();
-    const bytes = Buffer.concat(records.map(({ pages }) => pages));
+    this.isLost ||= ((await this.files.sizeBytes(this.path)) ?? 0) < this.fileBytes;
+    if (this.isLost) return;
     const start = this.writtenBytes;
+    const end = records.reduce((sum, { pages }) => sum + pages.length, start);
     // The file grows first, so that a full disk leaves no record behind.
-    if (start + bytes.length > this.fileBytes) await this.grow(start + bytes.length);
+    if (end > this.fileBytes) await this.grow(end);
     for (const { blockId, pages } of records) {
-      bytes.set(this.key!, this.writtenBytes - start);
+      pages.set(this.key!);
       this.positions.set(blockId, this.writtenBytes);
       this.writtenBytes += pages.length;
     }
-    await writeFileRange(this.file!, bytes, start);
+    await writeFileRange(
+      this.file!,
+      records.map(({ pages }) => pages),
+      start,
+    );
   }
 
   private async grow(neededBytes: number): Promise<void> {
@@ -130,6 +142,7 @@ export class LogSegment {
     await this.files.remove(this.path);
     await this.files.syncDirectory(dirname(this.path));
     this.key = undefined;
+    this.isLost = false;
     this.positions.clear();
     this.fileBytes = LOG_PAGE_BYTES;
     await this.close();

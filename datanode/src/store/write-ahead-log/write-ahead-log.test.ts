@@ -118,12 +118,14 @@ test('a replay restores missing, torn and unmoved replicas, syncs them, and remo
   for (const kind of ['data', 'meta'] as const) fs.renameSync(scene.pathsOf(4)[kind], inRbw(4)[kind]);
   fs.renameSync(scene.pathsOf(5).data, inRbw(5).data);
   const intact = fs.statSync(scene.pathsOf(6).data);
+  scene.syncs.length = 0;
   await scene.crash();
   await scene.assertStored(1, 2, 3, 4, 5, 6);
   assert.equal(scene.store.finalizedCount, 6);
   assert.deepEqual(fs.readdirSync(rbw), []);
   assert.equal(fs.statSync(scene.pathsOf(6).data).mtimeMs, intact.mtimeMs);
-  assert.equal(scene.syncs.at(-1), 'all');
+  assert.equal(new Set(scene.syncs.filter((name) => name.startsWith('blk_'))).size, 12);
+  assert.equal(scene.store.volumes[0]!.restoredCount, 5);
   assert.deepEqual(scene.logs.filter(fs.existsSync), []);
 });
 
@@ -190,18 +192,19 @@ test('a damaged record costs only its own replica, and a damaged header only its
   }
 });
 
-test('a replay that cannot finish fails the volume, and keeps the log for the next start', async (t) => {
+test('a replay on a full disk fails only its volume, and keeps the log for the next start', async (t) => {
   const scene = await startScene(t);
   await scene.write(1);
   scene.lose(1);
-  scene.beforeSyncOfAll = () => Promise.reject(diskError('EIO', 'syncfs', scene.root));
+  const { open } = scene.files;
+  scene.files.open = (path, mode) =>
+    mode === 'create' ? Promise.reject(diskError('ENOSPC', 'open', path)) : open(path, mode);
   await scene.crash();
   assert.match(
     String(scene.store.volumes[0]!.failure),
-    /write-ahead log cannot be replayed: .*EIO.* or remove .*rfs-log-0/,
+    /write-ahead log cannot be replayed: .*ENOSPC.* or remove .*rfs-log-0/,
   );
-  scene.beforeSyncOfAll = async () => undefined;
-  scene.lose(1);
+  scene.files.open = open;
   await scene.crash();
   await scene.assertStored(1);
 });
@@ -295,6 +298,23 @@ test('if the disk has no room for the log, the files are synced instead', async 
   await scene.write(1);
   assert.deepEqual(scene.syncs.sort(), ['blk_1', 'blk_1_1001.meta']);
   assert.ok(await invalidateReplica(scene.store, 1 as BlockId, STAMP));
+});
+
+test('after another program has removed or cut the log, the files are synced until a checkpoint replaces it', async (t) => {
+  for (const harm of [fs.rmSync, fs.truncateSync]) {
+    const scene = await startScene(t);
+    await scene.write(1);
+    harm(scene.logs[0]!);
+    await scene.write(2);
+    assert.ok(scene.syncs.includes('blk_2'));
+    const { log } = scene.store.volumes[0]!;
+    (scene.store.clock as VirtualClock).advance(60_000);
+    await until(() => !log!.has(1 as BlockId));
+    await scene.write(3);
+    scene.lose(3);
+    await scene.crash();
+    await scene.assertStored(1, 2, 3);
+  }
 });
 
 test('a clean stop leaves no log, so that any datanode can take over the volume', async (t) => {

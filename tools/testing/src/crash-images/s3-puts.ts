@@ -90,7 +90,7 @@ export async function checkS3PutDurability({
     const planted = [
       ['syncs of the log do nothing', puts, (path: string) => path.includes('/rfs-log-')],
       ['the sync of a checkpoint does nothing', puts, (path: string) => path === WHOLE_FILE_SYSTEM],
-      ['the sync after a replay does nothing', replay, (path: string) => path === WHOLE_FILE_SYSTEM],
+      ['the syncs of a replay do nothing', replay, (path: string) => path.includes('/blk_')],
       ['syncs of replicas do nothing', puts, (path: string) => path.includes('/blk_')],
     ] as const;
     for (const [at, [bug, recording, forgets]] of planted.entries()) {

@@ -80,7 +80,7 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
       {
         module: LOG,
         right: 'this.active.add(record.blockId, pages)',
-        wrong: '(this.active.add(record.blockId, pages).catch(() => 0), Promise.resolve())',
+        wrong: '(this.active.add(record.blockId, pages).catch(() => 0), Promise.resolve(true))',
       },
     ],
   },
@@ -130,7 +130,7 @@ const BUGS: Readonly<Record<string, Partial<Pick<PlantedBug, 'needs' | 'patches'
     patches: [
       {
         module: REPLAY,
-        right: 'files.syncFileSystem(volume.directory, new AbortController().signal)',
+        right: 'syncReplica(files, paths)',
         wrong: 'undefined',
       },
     ],
