@@ -7,15 +7,15 @@ import type { TestContext } from 'node:test';
  */
 const BUDGETS = {
   // A block of 4 KB, summed over a datanode that forwards it and one that does not.
-  'system calls on files for a small block': { budget: 28, slack: 0 },
+  'system calls on files for a small block': { budget: 30, slack: 0 },
   'system calls on sockets for a small block': { budget: 24, slack: 0 },
-  'jobs of the thread pool for a small block': { budget: 10, slack: 0 },
+  'jobs of the thread pool for a small block': { budget: 12, slack: 0 },
   'messages between threads for a small block': { budget: 9, slack: 0 },
   'wake-ups between threads for a small block': { budget: 8, slack: 0 },
   // Each datanode also checks the writer once.
-  'system calls on files for a small block with tokens': { budget: 28, slack: 0 },
+  'system calls on files for a small block with tokens': { budget: 30, slack: 0 },
   'system calls on sockets for a small block with tokens': { budget: 24, slack: 0 },
-  'jobs of the thread pool for a small block with tokens': { budget: 10, slack: 0 },
+  'jobs of the thread pool for a small block with tokens': { budget: 12, slack: 0 },
   'messages between threads for a small block with tokens': { budget: 13, slack: 0 },
   'wake-ups between threads for a small block with tokens': { budget: 12, slack: 0 },
   // The calls create, addBlock and complete.

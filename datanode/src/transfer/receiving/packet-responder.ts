@@ -12,7 +12,10 @@ export interface PacketResponderListener {
   sendAck(ack: PipelineAckProto): void;
   /** Called when all datanodes of the pipeline have acknowledged the data below `endBytes`. */
   acknowledged(endBytes: number): void;
-  /** Called when all data is written here and downstream, and the last packet is here. Must finalize the replica, then call `lastIsFinalized`. */
+  /**
+   * Called when all data is written here and downstream, and the last packet is here. Must finalize the replica, then call
+   * `lastIsFinalized`.
+   */
   lastIsReady(): void;
   /** Called after the last ack was sent. */
   complete(): void;
