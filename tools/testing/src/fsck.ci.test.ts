@@ -33,7 +33,8 @@ test('rfs fsck says HEALTHY, and CORRUPT with the name of the file that lost all
     for (const { dir } of cluster.description.datanodes) {
       const files = filesNamed(dir, block);
       assert.ok(files.length > 0, `${dir} has no replica of ${block}`);
-      for (const file of files) rmSync(file);
+      // The next start would restore the replica from the write-ahead log.
+      for (const file of [...files, ...filesNamed(dir, 'rfs-log-')]) rmSync(file);
     }
     for (const { pid } of cluster.description.datanodes) killHard(pid);
     await until('both replicas are missed', async () => (await rfs('fsck', '/')).code === 1);
