@@ -26,6 +26,10 @@ const HEADLINES: Readonly<Record<string, readonly Headline[]>> = {
     ['Sequential reads', 'disks/', 'eight sequential'],
     ['Writes to four disks', 'disks/', 'writes with four'],
   ],
+  'Durable files on hard disks, against HDFS with `synconclose`': [
+    ['Writes of 4 KB files', 'disks/durable', 'files of 4 KB,'],
+    ['One stream', 'disks/durable', 'one stream'],
+  ],
   'Cached data, limited by the CPU': [
     ['Spark writes 1,000 partitions', 'cluster/jobs', 'Spark write'],
     ['Spark reads 1,000 partitions', 'cluster/jobs', 'Spark read'],

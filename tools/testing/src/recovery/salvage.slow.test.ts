@@ -13,7 +13,15 @@ const MIB = 1024 * 1024;
 const DATA = Buffer.from(seededRandom(1).bytes(3 * MIB));
 
 test('after a power loss, whole replicas recover by themselves, and fsck -salvage keeps the verified prefixes', async (t) => {
-  const cluster = await ProcessCluster.start('--datanodes', '3', '--kms', '--no-flight');
+  // Only files that are not durable can be torn.
+  const cluster = await ProcessCluster.start(
+    '--datanodes',
+    '3',
+    '--kms',
+    '--no-flight',
+    '-D',
+    'dfs.datanode.synconclose=false',
+  );
   const dfs = dfsClientOf(cluster);
   // The superuser may not decrypt, and must salvage encrypted files all the same.
   const confDirectory = cluster.description.conf;
