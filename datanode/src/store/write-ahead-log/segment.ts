@@ -102,12 +102,11 @@ export class LogSegment {
     if (changes.some(({ kind }) => kind === 'clear')) return this.writeNewKey();
     if (changes.some(({ kind }) => kind === 'remove')) return this.removeFile();
     const added = changes.filter((change) => change.kind === 'add');
-    const cancelled = changes.filter((change) => change.kind === 'cancel');
+    // A checkpoint may have removed the records, and the file, while their cancellations waited.
+    const cancelled = changes.filter((change) => change.kind === 'cancel').filter(({ blockId }) => this.has(blockId));
+    if (added.length === 0 && cancelled.length === 0) return;
     if (added.length > 0) await this.append(added);
-    for (const { blockId } of cancelled) {
-      const position = this.positions.get(blockId);
-      if (position !== undefined) await writeFileRange(this.file!, ZERO_PAGE, position);
-    }
+    for (const { blockId } of cancelled) await writeFileRange(this.file!, ZERO_PAGE, this.positions.get(blockId)!);
     await syncOpenFile(this.file!, LOG_IO_CLIENT);
     for (const { blockId } of cancelled) this.positions.delete(blockId);
   }

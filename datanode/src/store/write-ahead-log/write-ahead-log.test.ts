@@ -317,6 +317,20 @@ test('after another program has removed or cut the log, the files are synced unt
   }
 });
 
+test('a replica can be deleted while a checkpoint removes its segment', async (t) => {
+  const scene = await startScene(t);
+  await scene.write(1);
+  const { syncDirectory } = scene.files;
+  let deletion: Promise<boolean> | undefined;
+  scene.files.syncDirectory = (directory) => {
+    deletion ??= invalidateReplica(scene.store, 1 as BlockId, STAMP);
+    return syncDirectory(directory);
+  };
+  (scene.store.clock as VirtualClock).advance(60_000);
+  await until(() => deletion !== undefined);
+  assert.equal(await deletion, true);
+});
+
 test('a clean stop leaves no log, so that any datanode can take over the volume', async (t) => {
   const scene = await startScene(t);
   await scene.writeAll(1, RECORDS_PER_SEGMENT + 1);
