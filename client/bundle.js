@@ -42,7 +42,7 @@ const common = {
   // Names and lines stay, so that stack traces are readable.
   minifySyntax: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   logLevel: 'warning',
 };
 

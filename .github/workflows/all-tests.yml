@@ -3,7 +3,7 @@ name: All tests
 
 on:
   schedule:
-    - cron: '17 2 * * 6'
+    - cron: "17 2 * * 6"
   workflow_dispatch:
 
 permissions:

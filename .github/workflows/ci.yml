@@ -13,11 +13,11 @@ on:
       part:
         description: A part of tools/testing/clients/runs.txt. By default the whole tier runs.
         type: string
-        default: ''
+        default: ""
       seed:
         description: Replaces the fixed seeds of the property tests and the simulator.
         type: string
-        default: ''
+        default: ""
 
 permissions:
   contents: read

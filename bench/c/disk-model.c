@@ -19,7 +19,6 @@
 #include <linux/fuse.h>
 #include <math.h>
 #include <poll.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/mount.h>

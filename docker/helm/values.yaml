@@ -1,9 +1,9 @@
 # The image of docker/Dockerfile, in a registry that your cluster can access.
 image:
   repository: rfs
-  tag: ""             # by default the version of the chart
+  tag: "" # by default the version of the chart
   pullPolicy: IfNotPresent
-  pullSecrets: []     # such as [{ name: registry }]
+  pullSecrets: [] # such as [{ name: registry }]
 
 # For all pods. The same keys below namenode, datanode, s3 or mirror override these.
 pods:
@@ -42,7 +42,7 @@ nameservice: rfs
 furtherNameservices: []
 
 namenode:
-  replicas: 3         # 3 or 5
+  replicas: 3 # 3 or 5
   storage: { size: 50Gi, className: "" }
   resources: { requests: { cpu: "1", memory: 4Gi }, limits: { memory: 8Gi } }
 

@@ -42,7 +42,7 @@ async function transpile(directory) {
     outdir: dist,
     tsconfig: join(ROOT, 'tsconfig.base.json'),
     platform: 'node',
-    target: 'node20',
+    target: 'node26',
     sourcemap: true,
     sourcesContent: false,
     logLevel: 'warning',

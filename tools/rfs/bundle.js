@@ -14,7 +14,7 @@ const common = {
   outdir: DIRECTORY,
   bundle: true,
   platform: 'node',
-  target: 'node20',
+  target: 'node26',
   // These packages find their native binaries by their own location, or are large and rarely needed.
   external: JSON.parse(readFileSync(join(import.meta.dirname, 'external.json'), 'utf8'))
     // The tracing SDK needs this package installed, but prom-client would load its 44 files at the start of each daemon.

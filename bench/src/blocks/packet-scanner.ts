@@ -35,7 +35,7 @@ export class PacketScanner {
   }
 
   take(bytes: Buffer): void {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const missing = this.missing();
       const copied = Math.min(missing, bytes.length - at);
       bytes.copy(this.kept, this.keptBytes, at, at + copied);

@@ -22,7 +22,7 @@ const BUDGETS = {
   'store rows written for a new file': { budget: 17, slack: 0 },
   'store reads for a new file': { budget: 5, slack: 0 },
   'journal bytes for a new file': { budget: 930, slack: 40 },
-  // Later versions allocate up to 10 % more than Node.js 20, and the sampling varies by 3 %.
+  // The sampling varies by 3 %.
   'bytes allocated for a new file': { budget: 154_000, slack: 34_000 },
   'bytes allocated for getFileInfo': { budget: 8100, slack: 2100 },
   'bytes allocated for getBlockLocations': { budget: 18_700, slack: 4000 },
@@ -32,7 +32,7 @@ const BUDGETS = {
 
 interface Budget {
   readonly budget: number;
-  /** How far the count may be below the budget. This covers the spread between runs, and between Node.js 20 and 26. */
+  /** How far the count may be below the budget. This covers the spread between runs, and between releases of Node.js. */
   readonly slack: number;
 }
 

@@ -23,5 +23,5 @@ MessagePort.prototype.postMessage = function (...args) {
   const names = batch.map(([, method]) => (typeof method === 'string' ? method : 'reply'));
   for (const name of names) writeSync(sink, `message:${name}`);
   if (!isPeriodic()) writeSync(sink, `wake-up:${names.at(-1)}`);
-  postMessage.apply(this, args);
+  Reflect.apply(postMessage, this, args);
 };

@@ -95,7 +95,7 @@ async function reconstruction(peer: BenchmarkedSystem): Promise<number> {
   process.kill(victim, 'SIGKILL');
   let beforeMs = spentMs();
   for (; (await stateOf(peer)).NumDeadDataNodes === dead; await sleep(100)) beforeMs = spentMs();
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     await sleep(500);
     const { UnderReplicatedBlocks, PendingReplicationBlocks } = await stateOf(peer);
     // Apache counts a datanode as dead some time before it misses its internal blocks.

@@ -19,7 +19,7 @@ import { Comparison } from '../report/index.js';
  * turns, and all processes may use all cores. The last line has the cost of a replica in bench/block-floor.mjs.
  */
 const options = parseOptions({
-  peers: option.list('apache,rfs,rfs@26', String),
+  peers: option.list('apache,rfs', String),
   rounds: option.number(3),
   seconds: option.number(10),
   /** Both peers get faster for about this many files. */
@@ -116,7 +116,7 @@ async function measure(peer: BenchmarkedSystem, operation: Operation, client: Cl
   return round;
 }
 
-/** Node.js 20 does not name its threads. An idle thread of the pool waits for a futex, and a worker for its event loop. */
+/** An idle thread of the pool waits for a futex, and a worker for its event loop. */
 function kindOf(pid: number, id: number, position: number): (typeof THREAD_KINDS)[number] {
   if (id === pid) return 'main thread';
   if (position <= V8_THREADS) return 'V8';

@@ -96,7 +96,7 @@ export class EmulatedDisk {
     const path = (file: string): string => join(this.directory, file);
     this.mountPoint = path('mount');
     mkdirSync(this.mountPoint);
-    run('cc', '-O2', '-Wall', '-Wextra', MODEL, '-lm', '-o', path('model'));
+    run('cc', '-std=gnu23', '-O2', '-Wall', '-Wextra', MODEL, '-lm', '-o', path('model'));
     run('truncate', '--size=64G', path('image'));
     run(
       `mkfs.${type}`,

@@ -60,7 +60,7 @@ async function killAndWrite(rpcs: readonly string[], leader: string, run: number
   let number = 0;
   const change = () =>
     client.call('mkdirs', { src: `/failover/r${run}/d${number++}`, masked: { perm: 0o755 }, createParent: true });
-  for (const endMs = performance.now() + BEFORE_MS; performance.now() < endMs; ) await change();
+  for (const endMs = performance.now() + BEFORE_MS; performance.now() < endMs;) await change();
   signal(leader, options.hang ? 'SIGSTOP' : 'SIGKILL');
   const killedMs = performance.now();
   await change();

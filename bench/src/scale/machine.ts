@@ -20,13 +20,13 @@ interface Room {
 
 /** Says why so much more cannot be used; undefined if it can. */
 export function describeResourceShortage(directory: string, { diskBytes = 0, memoryBytes }: Room): string | undefined {
-  const { bavail, bsize } = statfsSync(directory);
+  const { bavail, frsize } = statfsSync(directory);
   const lack = (what: string, neededBytes: number, freeBytes: number): string | undefined => {
     const [needed, free] = [neededBytes, freeBytes].map((bytes) => (bytes / 1e9).toFixed(1));
     return neededBytes > freeBytes ? `${needed} GB of ${what} must be free, but only ${free} GB are` : undefined;
   };
   return (
-    lack(`the disk of ${directory}`, diskBytes + SPARE_DISK_BYTES, bavail * bsize) ??
+    lack(`the disk of ${directory}`, diskBytes + SPARE_DISK_BYTES, bavail * frsize) ??
     (memoryBytes === undefined ? undefined : lack('memory', memoryBytes + SPARE_MEMORY_BYTES, freemem()))
   );
 }

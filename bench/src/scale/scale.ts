@@ -98,7 +98,7 @@ async function followRun(): Promise<void> {
   let shown = readFileSync(log).length;
   const words = [...process.argv.slice(1), '--attached'];
   const pid = runningPid() ?? spawn(process.execPath, words, { detached: true, stdio: ['ignore', output, output] }).pid;
-  for (let isOver = false; !isOver; ) {
+  for (let isOver = false; !isOver;) {
     await sleep(POLL_MS);
     isOver = !isThisProgram(pid);
     const text = readFileSync(log);

@@ -26,7 +26,7 @@ async function openWatcher(session: Session, path: string, given: WatchOptions |
   const ended = AbortSignal.any(signal ? [signal, session.closed] : [session.closed]);
 
   async function* events(): AsyncGenerator<WatchEvent, void> {
-    for (let txid = cursor; !session.closed.aborted; ) {
+    for (let txid = cursor; !session.closed.aborted;) {
       const page = await session.run({ syscall: 'watch', path }, signal, ({ inotify }) => inotify.after(txid));
       if (page === undefined) {
         await pause(systemClock, interval, ended);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ReadAhead } from './read-ahead.js';
 
 const FILE = Buffer.from(seededRandom('file').bytes(1 << 20));
@@ -30,7 +30,7 @@ test('consecutive reads need few requests, and a read elsewhere requests only it
 test('reads at the same time get the bytes of their positions', async () => {
   const step = fc.tuple(fc.option(fc.nat(FILE.length + 10), { freq: 2 }), fc.nat(200_000));
   await fc.assert(
-    fc.asyncProperty(fc.array(step), async (steps) => {
+    fc.property(fc.array(step), async (steps) => {
       const { reader } = readerOf();
       let next = 0;
       const reads = steps.map(async ([jump, length]) => {

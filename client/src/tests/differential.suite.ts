@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FileSystem, WriteFlag } from 'rfs-hdfs-client';
 import { KNOWN_NODE_FS_DIFFERENCES, type ObservedTestStep } from './differences.fixture.js';
 import {
@@ -122,7 +122,7 @@ async function compare(fs: FileSystem, [remoteRoot, localRoot]: readonly [string
 /** Random programs on the cluster and on a local directory, and the differences that they may show. */
 export function differentialTests({ fs }: ClusterUnderTest): void {
   test('random operation sequences give the same results and trees with the client as with node:fs', async () => {
-    const property = fc.asyncProperty(fc.array(step, { minLength: STEPS, maxLength: STEPS }), async (program) => {
+    const property = fc.property(fc.array(step, { minLength: STEPS, maxLength: STEPS }), async (program) => {
       const roots = [await createTestDirectory(fs), await createTestDirectory(localFileSystem)] as const;
       try {
         for (const each of program) {

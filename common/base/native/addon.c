@@ -17,20 +17,20 @@ napi_value throw_range_error(napi_env env, const char *format, ...) {
   va_start(values, format);
   vsnprintf(message, sizeof message, format, values);
   va_end(values);
-  napi_throw_range_error(env, NULL, message);
-  return NULL;
+  napi_throw_range_error(env, nullptr, message);
+  return nullptr;
 }
 
 static bool refuse_type(napi_env env, const char *name, const char *type) {
   char message[MESSAGE_BYTES];
   snprintf(message, sizeof message, "%s must be %s", name, type);
-  napi_throw_type_error(env, NULL, message);
+  napi_throw_type_error(env, nullptr, message);
   return false;
 }
 
 bool get_arguments(napi_env env, napi_callback_info info, size_t count, napi_value *arguments) {
   size_t given = count;
-  if (napi_get_cb_info(env, info, &given, arguments, NULL, NULL) == napi_ok && given == count) return true;
+  if (napi_get_cb_info(env, info, &given, arguments, nullptr, nullptr) == napi_ok && given == count) return true;
   return refuse_type(env, "the number of arguments", "that of the declaration");
 }
 
@@ -55,7 +55,7 @@ bool get_descriptor(napi_env env, napi_value value, const char *name, int *descr
 
 bool get_bytes(napi_env env, napi_value value, const char *name, struct iovec *bytes) {
   napi_typedarray_type type;
-  napi_status status = napi_get_typedarray_info(env, value, &type, &bytes->iov_len, &bytes->iov_base, NULL, NULL);
+  napi_status status = napi_get_typedarray_info(env, value, &type, &bytes->iov_len, &bytes->iov_base, nullptr, nullptr);
   return (status == napi_ok && type == napi_uint8_array) || refuse_type(env, name, "a Uint8Array");
 }
 
@@ -67,13 +67,13 @@ bool get_length(napi_env env, napi_value array, const char *name, uint32_t max, 
 
 napi_value element(napi_env env, napi_value array, uint32_t index) {
   napi_value value;
-  return napi_get_element(env, array, index, &value) == napi_ok ? value : NULL;
+  return napi_get_element(env, array, index, &value) == napi_ok ? value : nullptr;
 }
 
 bool get_text(napi_env env, napi_value value, const char *name, char **text) {
   size_t length;
-  if (napi_get_value_string_utf8(env, value, NULL, 0, &length) == napi_ok && (*text = malloc(length + 1)) != NULL &&
-      napi_get_value_string_utf8(env, value, *text, length + 1, NULL) == napi_ok && strlen(*text) == length) {
+  if (napi_get_value_string_utf8(env, value, nullptr, 0, &length) == napi_ok && (*text = malloc(length + 1)) != nullptr &&
+      napi_get_value_string_utf8(env, value, *text, length + 1, nullptr) == napi_ok && strlen(*text) == length) {
     return true;
   }
   throw_range_error(env, "%s must be a string without null bytes", name);
@@ -81,7 +81,7 @@ bool get_text(napi_env env, napi_value value, const char *name, char **text) {
 }
 
 napi_value number(napi_env env, int64_t value) {
-  napi_value result = NULL;
+  napi_value result = nullptr;
   napi_create_int64(env, value, &result);
   return result;
 }
@@ -92,7 +92,7 @@ napi_value call_result(napi_env env, int64_t result) {
 
 bool export_function(napi_env env, napi_value exports, const char *name, napi_callback callback) {
   napi_value function;
-  return napi_create_function(env, name, NAPI_AUTO_LENGTH, callback, NULL, &function) == napi_ok &&
+  return napi_create_function(env, name, NAPI_AUTO_LENGTH, callback, nullptr, &function) == napi_ok &&
          napi_set_named_property(env, exports, name, function) == napi_ok;
 }
 
@@ -102,6 +102,6 @@ NAPI_MODULE_INIT() {
     return exports;
   }
   /* This has no effect if a more specific error has been thrown. */
-  napi_throw_error(env, NULL, "the functions of the addon could not be registered");
-  return NULL;
+  napi_throw_error(env, nullptr, "the functions of the addon could not be registered");
+  return nullptr;
 }

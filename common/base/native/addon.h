@@ -10,17 +10,15 @@
 #define _FILE_OFFSET_BITS 64
 #define NAPI_VERSION 8
 #include <node_api.h>
-#include <stdbool.h>
 #include <stdint.h>
 #include <sys/uio.h>
 
-#define UNUSED __attribute__((unused))
 /* JavaScript's Number.MAX_SAFE_INTEGER. The sum of two such numbers fits in an int64_t. */
 #define MAX_SAFE_INTEGER 9007199254740991LL
 
 /*
  * The readers of arguments. Each returns false after it has thrown a TypeError or a RangeError that contains `name`. The
- * caller must then return to JavaScript. A `value` of NULL, as from a failed call of Node-API, is refused.
+ * caller must then return to JavaScript. A `value` of nullptr, as from a failed call of Node-API, is refused.
  */
 
 /* Reads exactly `count` arguments. */
@@ -32,14 +30,14 @@ bool get_descriptor(napi_env env, napi_value value, const char *name, int *descr
 /* Reads the address and length of a Uint8Array. They are valid while JavaScript keeps the array. */
 bool get_bytes(napi_env env, napi_value value, const char *name, struct iovec *bytes);
 
-/* Throws a RangeError with a message in the format of printf, and returns NULL. */
+/* Throws a RangeError with a message in the format of printf, and returns nullptr. */
 napi_value throw_range_error(napi_env env, const char *format, ...) __attribute__((format(printf, 2, 3)));
 
 /* Reads the length of an array of at most `max` elements. It and `element` also fail while the thread is being terminated. */
 bool get_length(napi_env env, napi_value array, const char *name, uint32_t max, uint32_t *length);
-/* An element of an array, or NULL. */
+/* An element of an array, or nullptr. */
 napi_value element(napi_env env, napi_value array, uint32_t index);
-/* Reads a string without null bytes. The caller frees `*text`, which must be NULL before, also after a failure. */
+/* Reads a string without null bytes. The caller frees `*text`, which must be nullptr before, also after a failure. */
 bool get_text(napi_env env, napi_value value, const char *name, char **text);
 
 /* Makes this thread the owner of a descriptor, which is then closed when the thread exits. Undo that before closing it. */

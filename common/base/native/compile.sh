@@ -8,7 +8,7 @@ cd "$(dirname "$0")" || exit
 compile() {
   output=$1; shift
   headers=$(node -p 'path.resolve(process.execPath, "../../include/node")')
-  "$@" -O2 -Wall -Wextra -shared -fPIC -fvisibility=hidden -I"$headers" ./*.c -o "$output"
+  "$@" -std=gnu23 -O2 -Wall -Wextra -shared -fPIC -fvisibility=hidden -I"$headers" ./*.c -o "$output"
 }
 is_up_to_date() {
   [ -e "$binary" ] && [ -z "$(find . -name '*.[ch]' -newer "$binary")" ] && node -e "require('./$binary')" 2> /dev/null

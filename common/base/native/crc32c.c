@@ -108,7 +108,7 @@ static bool get_chunks(napi_env env, napi_callback_info info, struct chunks *all
 
 static napi_value find_bad_chunk(napi_env env, napi_callback_info info) {
   struct chunks all;
-  if (!get_chunks(env, info, &all)) return NULL;
+  if (!get_chunks(env, info, &all)) return nullptr;
   uint32_t crcs[LANES], stored;
   for (size_t first = 0, count; (count = next_crcs(&all, first, crcs)) > 0; first += count) {
     for (size_t i = 0; i < count; i++) {
@@ -121,7 +121,7 @@ static napi_value find_bad_chunk(napi_env env, napi_callback_info info) {
 
 static napi_value compute_chunks(napi_env env, napi_callback_info info) {
   struct chunks all;
-  if (!get_chunks(env, info, &all)) return NULL;
+  if (!get_chunks(env, info, &all)) return nullptr;
   uint32_t crcs[LANES];
   for (size_t first = 0, count; (count = next_crcs(&all, first, crcs)) > 0; first += count) {
     for (size_t i = 0; i < count; i++) {
@@ -129,12 +129,12 @@ static napi_value compute_chunks(napi_env env, napi_callback_info info) {
       memcpy(all.sums + CHECKSUM_BYTES * (first + i), &stored, CHECKSUM_BYTES);
     }
   }
-  return NULL;
+  return nullptr;
 }
 
 bool export_crc32c(napi_env env, napi_value exports) {
   if (!has_crc_instruction()) {
-    napi_throw_error(env, NULL, "the processor has no CRC32C instruction");
+    napi_throw_error(env, nullptr, "the processor has no CRC32C instruction");
     return false;
   }
   return export_function(env, exports, "findBadChunk", find_bad_chunk) &&

@@ -22,7 +22,7 @@ static bool make_room(size_t descriptor) {
   if (descriptor < capacity) return true;
   size_t length = 2 * descriptor + 1;
   uint32_t *larger = realloc(owners, length * sizeof *owners);
-  if (larger == NULL) return false;
+  if (larger == nullptr) return false;
   memset(larger + capacity, NOBODY, (length - capacity) * sizeof *owners);
   owners = larger;
   capacity = length;
@@ -38,7 +38,7 @@ void set_owned(napi_env env, int descriptor, bool is_owned) {
 }
 
 /* Node.js calls this when a thread exits, after its jobs have completed. */
-static void close_owned(UNUSED napi_env env, void *owner, UNUSED void *hint) {
+static void close_owned([[maybe_unused]] napi_env env, void *owner, [[maybe_unused]] void *hint) {
   pthread_mutex_lock(&lock);
   for (size_t descriptor = 0; descriptor < capacity; descriptor++) {
     if (owners[descriptor] != (uintptr_t)owner) continue;
@@ -51,7 +51,7 @@ static void close_owned(UNUSED napi_env env, void *owner, UNUSED void *hint) {
   /* Node.js unloads the addon with the last thread that uses it. */
   if (--thread_count == 0) {
     free(owners);
-    owners = NULL;
+    owners = nullptr;
     capacity = 0;
   }
   pthread_mutex_unlock(&lock);
@@ -60,14 +60,14 @@ static void close_owned(UNUSED napi_env env, void *owner, UNUSED void *hint) {
 static napi_value shut_down_sockets_of(napi_env env, napi_callback_info info) {
   napi_value argument;
   int64_t owner;
-  if (!get_arguments(env, info, 1, &argument) || !get_integer(env, argument, "owner", 1, INT32_MAX, &owner)) return NULL;
+  if (!get_arguments(env, info, 1, &argument) || !get_integer(env, argument, "owner", 1, INT32_MAX, &owner)) return nullptr;
   pthread_mutex_lock(&lock);
   for (size_t descriptor = 0; descriptor < capacity; descriptor++) {
     /* For a file, this fails without any effect. */
     if (owners[descriptor] == owner) shutdown(descriptor, SHUT_RDWR);
   }
   pthread_mutex_unlock(&lock);
-  return NULL;
+  return nullptr;
 }
 
 bool export_descriptors(napi_env env, napi_value exports) {
@@ -75,7 +75,7 @@ bool export_descriptors(napi_env env, napi_value exports) {
   uint32_t owner = ++last_owner;
   thread_count++;
   pthread_mutex_unlock(&lock);
-  return napi_set_instance_data(env, (void *)(uintptr_t)owner, close_owned, NULL) == napi_ok &&
+  return napi_set_instance_data(env, (void *)(uintptr_t)owner, close_owned, nullptr) == napi_ok &&
          napi_set_named_property(env, exports, "descriptorOwner", number(env, owner)) == napi_ok &&
          export_function(env, exports, "shutDownSocketsOf", shut_down_sockets_of);
 }

@@ -42,7 +42,7 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
   if (!get_arguments(env, info, 3, arguments) || !get_descriptor(env, arguments[0], "file", &file) ||
       !get_bytes(env, arguments[1], "into", &into) ||
       !get_integer(env, arguments[2], "position", 0, MAX_SAFE_INTEGER, &position)) {
-    return NULL;
+    return nullptr;
   }
   if (!is_cached(file, position, into.iov_len)) return number(env, -EAGAIN);
   return call_result(env, preadv2(file, &into, 1, position, RWF_NOWAIT));
@@ -51,11 +51,11 @@ static napi_value read_cached(napi_env env, napi_callback_info info) {
 /* openat2 with RESOLVE_CACHED needs Linux 5.12. It fails with EAGAIN unless the lookup of the path needs no disk. */
 static napi_value open_cached(napi_env env, napi_callback_info info) {
   napi_value argument;
-  char *path = NULL;
+  char *path = nullptr;
   struct open_arguments how = {.flags = O_RDONLY | O_CLOEXEC | O_NONBLOCK, .resolve = ONLY_CACHED};
   bool is_read = get_arguments(env, info, 1, &argument) && get_text(env, argument, "path", &path);
   int file = is_read ? syscall(OPENAT2, AT_FDCWD, path, &how, sizeof how) : -1;
-  napi_value result = is_read ? call_result(env, file) : NULL;
+  napi_value result = is_read ? call_result(env, file) : nullptr;
   free(path);
   set_owned(env, file, true);
   return result;
@@ -64,7 +64,7 @@ static napi_value open_cached(napi_env env, napi_callback_info info) {
 static napi_value seek_end(napi_env env, napi_callback_info info) {
   napi_value argument;
   int file;
-  if (!get_arguments(env, info, 1, &argument) || !get_descriptor(env, argument, "file", &file)) return NULL;
+  if (!get_arguments(env, info, 1, &argument) || !get_descriptor(env, argument, "file", &file)) return nullptr;
   return call_result(env, lseek(file, 0, SEEK_END));
 }
 
@@ -97,7 +97,7 @@ struct step {
 static void preallocate(int file, off_t position, off_t increment) {
   struct statfs system;
   if (increment == 0 || position == 0 || position % increment != 0 || fstatfs(file, &system) != 0) return;
-  if (system.f_type != EXT4_SUPER_MAGIC || (uint64_t)system.f_bavail * system.f_bsize < MIN_FREE_BYTES) return;
+  if (system.f_type != EXT4_SUPER_MAGIC || (uint64_t)system.f_bavail * system.f_frsize < MIN_FREE_BYTES) return;
   /* The write also works if this fails. */
   fallocate(file, FALLOC_FL_KEEP_SIZE, position, increment);
 }
@@ -198,7 +198,7 @@ static int run_step(struct step *step) {
   return EINVAL;
 }
 
-static void run_job(UNUSED napi_env env, void *data) {
+static void run_job([[maybe_unused]] napi_env env, void *data) {
   struct job *job = data;
   while (job->completed < job->count && (job->error = run_step(&job->steps[job->completed])) == 0) job->completed++;
 }
@@ -212,7 +212,7 @@ static void free_job(struct job *job) {
   free(job);
 }
 
-static void end_job(napi_env env, UNUSED napi_status status, void *data) {
+static void end_job(napi_env env, [[maybe_unused]] napi_status status, void *data) {
   struct job *job = data;
   napi_value done, nobody, results[2 + 2 * MAX_OPENS];
   size_t count = 0;
@@ -232,13 +232,13 @@ static void end_job(napi_env env, UNUSED napi_status status, void *data) {
   napi_delete_async_work(env, job->work);
   free_job(job);
   napi_get_undefined(env, &nobody);
-  napi_call_function(env, nobody, done, count, results, NULL);
+  napi_call_function(env, nobody, done, count, results, nullptr);
 }
 
 /* This and the following functions also fail when there is no memory, or while the thread is being terminated. */
 static bool get_pieces(napi_env env, napi_value pieces, struct step *step) {
   if (!get_length(env, pieces, "pieces", MAX_PIECES, &step->piece_count)) return false;
-  if ((step->pieces = calloc(step->piece_count + 1, sizeof *step->pieces)) == NULL) return false;
+  if ((step->pieces = calloc(step->piece_count + 1, sizeof *step->pieces)) == nullptr) return false;
   for (uint32_t at = 0; at < step->piece_count; at++) {
     if (!get_bytes(env, element(env, pieces, at), "piece", &step->pieces[at])) return false;
   }
@@ -283,19 +283,19 @@ static napi_value run_steps(napi_env env, napi_callback_info info) {
   uint32_t count;
   napi_valuetype type;
   napi_value arguments[2], name;
-  if (!get_arguments(env, info, 2, arguments) || !get_length(env, arguments[0], "steps", MAX_STEPS, &count)) return NULL;
+  if (!get_arguments(env, info, 2, arguments) || !get_length(env, arguments[0], "steps", MAX_STEPS, &count)) return nullptr;
   if (napi_typeof(env, arguments[1], &type) != napi_ok || type != napi_function) {
     return throw_range_error(env, "done must be a function");
   }
   struct job *job = calloc(1, sizeof *job + count * sizeof(struct step));
-  if (job != NULL) job->count = count;
-  if (job == NULL || !get_steps(env, arguments[0], job) ||
+  if (job != nullptr) job->count = count;
+  if (job == nullptr || !get_steps(env, arguments[0], job) ||
       napi_create_string_latin1(env, "runSteps", NAPI_AUTO_LENGTH, &name) != napi_ok ||
-      napi_create_async_work(env, NULL, name, run_job, end_job, job, &job->work) != napi_ok) {
-    if (job != NULL) free_job(job);
+      napi_create_async_work(env, nullptr, name, run_job, end_job, job, &job->work) != napi_ok) {
+    if (job != nullptr) free_job(job);
     /* This has no effect if an exception is pending. */
     napi_throw_error(env, "ENOMEM", "there is no memory for the steps");
-    return NULL;
+    return nullptr;
   }
   /* As soon as the job has closed a descriptor, another job may get the same number. */
   for (uint32_t at = 0; at < count; at++) {
@@ -304,7 +304,7 @@ static napi_value run_steps(napi_env env, napi_callback_info info) {
   napi_create_reference(env, arguments[0], 1, &job->arguments);
   napi_create_reference(env, arguments[1], 1, &job->done);
   napi_queue_async_work(env, job->work);
-  return NULL;
+  return nullptr;
 }
 
 bool export_files(napi_env env, napi_value exports) {

@@ -25,7 +25,7 @@ struct poller {
   napi_async_cleanup_hook_handle cleanup;
 };
 
-static _Thread_local struct poller *own;
+static thread_local struct poller *own;
 
 /* Calls JavaScript, and then runs its microtasks. Returns true if the callback has returned true. */
 static bool deliver(struct poller *poller, const struct epoll_event *event) {
@@ -46,7 +46,7 @@ static bool deliver(struct poller *poller, const struct epoll_event *event) {
   return repeats;
 }
 
-static void on_readable(uv_poll_t *handle, UNUSED int status, UNUSED int flags) {
+static void on_readable(uv_poll_t *handle, [[maybe_unused]] int status, [[maybe_unused]] int flags) {
   struct poller *poller = handle->data;
   struct epoll_event events[MAX_EVENTS];
   int count = epoll_wait(poller->epoll, events, MAX_EVENTS, 0);
@@ -58,14 +58,14 @@ static void on_readable(uv_poll_t *handle, UNUSED int status, UNUSED int flags) 
 static void on_closed(uv_handle_t *handle) {
   struct poller *poller = handle->data;
   close(poller->epoll);
-  if (poller->cleanup != NULL) napi_remove_async_cleanup_hook(poller->cleanup);
+  if (poller->cleanup != nullptr) napi_remove_async_cleanup_hook(poller->cleanup);
   free(poller);
 }
 
 /* Node.js calls this when the thread exits, and waits for on_closed. */
-static void stop(UNUSED napi_async_cleanup_hook_handle hook, void *data) {
+static void stop([[maybe_unused]] napi_async_cleanup_hook_handle hook, void *data) {
   struct poller *poller = data;
-  own = NULL;
+  own = nullptr;
   napi_delete_reference(poller->env, poller->on_event);
   napi_async_destroy(poller->env, poller->context);
   uv_close((uv_handle_t *)&poller->handle, on_closed);
@@ -75,15 +75,15 @@ static napi_value start_poller(napi_env env, napi_callback_info info) {
   napi_value on_event, name;
   napi_valuetype type;
   uv_loop_t *loop;
-  if (!get_arguments(env, info, 1, &on_event)) return NULL;
+  if (!get_arguments(env, info, 1, &on_event)) return nullptr;
   if (napi_typeof(env, on_event, &type) != napi_ok || type != napi_function) {
     return throw_range_error(env, "onEvent must be a function");
   }
-  if (own != NULL) return number(env, -EEXIST);
+  if (own != nullptr) return number(env, -EEXIST);
   int epoll = epoll_create1(EPOLL_CLOEXEC);
   if (epoll < 0) return number(env, -errno);
   struct poller *poller = calloc(1, sizeof *poller);
-  int error = poller != NULL && napi_get_uv_event_loop(env, &loop) == napi_ok ? uv_poll_init(loop, &poller->handle, epoll) : -ENOMEM;
+  int error = poller != nullptr && napi_get_uv_event_loop(env, &loop) == napi_ok ? uv_poll_init(loop, &poller->handle, epoll) : -ENOMEM;
   if (error != 0) {
     close(epoll);
     free(poller);
@@ -95,7 +95,7 @@ static napi_value start_poller(napi_env env, napi_callback_info info) {
   /* These calls fail only while the thread is being terminated. */
   if (napi_create_string_latin1(env, "poller", NAPI_AUTO_LENGTH, &name) != napi_ok ||
       napi_create_reference(env, on_event, 1, &poller->on_event) != napi_ok ||
-      napi_async_init(env, NULL, name, &poller->context) != napi_ok ||
+      napi_async_init(env, nullptr, name, &poller->context) != napi_ok ||
       napi_add_async_cleanup_hook(env, stop, poller, &poller->cleanup) != napi_ok) {
     uv_close((uv_handle_t *)&poller->handle, on_closed);
     return number(env, -ECANCELED);
@@ -113,18 +113,18 @@ static napi_value control_poller(napi_env env, napi_callback_info info) {
       !get_descriptor(env, arguments[1], "descriptor", &descriptor) ||
       !get_integer(env, arguments[2], "events", 0, EPOLLIN | EPOLLOUT, &events) ||
       !get_integer(env, arguments[3], "id", 0, MAX_SAFE_INTEGER, &id)) {
-    return NULL;
+    return nullptr;
   }
   struct epoll_event event = {.events = events, .data.u64 = id};
-  return call_result(env, epoll_ctl(own == NULL ? -1 : own->epoll, operation, descriptor, &event));
+  return call_result(env, epoll_ctl(own == nullptr ? -1 : own->epoll, operation, descriptor, &event));
 }
 
 static napi_value ref_poller(napi_env env, napi_callback_info info) {
   napi_value argument;
   int64_t is_referenced;
-  if (!get_arguments(env, info, 1, &argument) || !get_integer(env, argument, "isReferenced", 0, 1, &is_referenced)) return NULL;
-  if (own != NULL) (is_referenced ? uv_ref : uv_unref)((uv_handle_t *)&own->handle);
-  return NULL;
+  if (!get_arguments(env, info, 1, &argument) || !get_integer(env, argument, "isReferenced", 0, 1, &is_referenced)) return nullptr;
+  if (own != nullptr) (is_referenced ? uv_ref : uv_unref)((uv_handle_t *)&own->handle);
+  return nullptr;
 }
 
 bool export_poller(napi_env env, napi_value exports) {

@@ -27,8 +27,8 @@ static bool get_socket(napi_env env, napi_callback_info info, size_t count, napi
 static napi_value accept_socket(napi_env env, napi_callback_info info) {
   napi_value argument;
   int listening;
-  if (!get_socket(env, info, 1, &argument, &listening)) return NULL;
-  int accepted = accept4(listening, NULL, NULL, SOCKET_FLAGS);
+  if (!get_socket(env, info, 1, &argument, &listening)) return nullptr;
+  int accepted = accept4(listening, nullptr, nullptr, SOCKET_FLAGS);
   if (accepted >= 0) set_owned(env, accepted, true);
   return call_result(env, accepted);
 }
@@ -42,14 +42,14 @@ static bool parse_address(const char *host, uint16_t port, union address *addres
 
 static napi_value connect_socket(napi_env env, napi_callback_info info) {
   napi_value arguments[2];
-  char *host = NULL;
+  char *host = nullptr;
   int64_t port;
   union address address = {.ipv6 = {0}};
   bool is_read = get_arguments(env, info, 2, arguments) && get_text(env, arguments[0], "host", &host) &&
                  get_integer(env, arguments[1], "port", 0, UINT16_MAX, &port);
   bool is_address = is_read && parse_address(host, port, &address);
   free(host);
-  if (!is_address) return is_read ? number(env, -EINVAL) : NULL;
+  if (!is_address) return is_read ? number(env, -EINVAL) : nullptr;
   int opened = socket(address.any.sa_family, SOCK_STREAM | SOCKET_FLAGS, 0);
   if (opened < 0) return number(env, -errno);
   if (connect(opened, &address.any, sizeof address) != 0 && errno != EINPROGRESS) {
@@ -64,7 +64,7 @@ static napi_value connect_socket(napi_env env, napi_callback_info info) {
 static napi_value close_socket(napi_env env, napi_callback_info info) {
   napi_value argument;
   int socket;
-  if (!get_socket(env, info, 1, &argument, &socket)) return NULL;
+  if (!get_socket(env, info, 1, &argument, &socket)) return nullptr;
   set_owned(env, socket, false);
   return call_result(env, close(socket));
 }
@@ -72,14 +72,14 @@ static napi_value close_socket(napi_env env, napi_callback_info info) {
 static napi_value end_sending(napi_env env, napi_callback_info info) {
   napi_value argument;
   int socket;
-  return get_socket(env, info, 1, &argument, &socket) ? call_result(env, shutdown(socket, SHUT_WR)) : NULL;
+  return get_socket(env, info, 1, &argument, &socket) ? call_result(env, shutdown(socket, SHUT_WR)) : nullptr;
 }
 
 static napi_value address_of(napi_env env, napi_callback_info info) {
   napi_value arguments[2], result, text;
   int socket;
   int64_t is_remote;
-  if (!get_socket(env, info, 2, arguments, &socket) || !get_integer(env, arguments[1], "isRemote", 0, 1, &is_remote)) return NULL;
+  if (!get_socket(env, info, 2, arguments, &socket) || !get_integer(env, arguments[1], "isRemote", 0, 1, &is_remote)) return nullptr;
   union address address;
   socklen_t length = sizeof address;
   int failed = is_remote ? getpeername(socket, &address.any, &length) : getsockname(socket, &address.any, &length);
@@ -87,7 +87,7 @@ static napi_value address_of(napi_env env, napi_callback_info info) {
   bool is_ipv4 = address.any.sa_family == AF_INET;
   const void *bytes = is_ipv4 ? (void *)&address.ipv4.sin_addr : (void *)&address.ipv6.sin6_addr;
   char host[INET6_ADDRSTRLEN];
-  if (inet_ntop(address.any.sa_family, bytes, host, sizeof host) == NULL) return number(env, -errno);
+  if (inet_ntop(address.any.sa_family, bytes, host, sizeof host) == nullptr) return number(env, -errno);
   bool is_made = napi_create_array_with_length(env, 2, &result) == napi_ok &&
                  napi_create_string_latin1(env, host, NAPI_AUTO_LENGTH, &text) == napi_ok &&
                  napi_set_element(env, result, 0, text) == napi_ok &&
@@ -99,7 +99,7 @@ static napi_value receive(napi_env env, napi_callback_info info) {
   napi_value arguments[2];
   int socket;
   struct iovec into;
-  if (!get_socket(env, info, 2, arguments, &socket) || !get_bytes(env, arguments[1], "into", &into)) return NULL;
+  if (!get_socket(env, info, 2, arguments, &socket) || !get_bytes(env, arguments[1], "into", &into)) return nullptr;
   return call_result(env, recv(socket, into.iov_base, into.iov_len, 0));
 }
 
@@ -108,9 +108,9 @@ static napi_value send_pieces(napi_env env, napi_callback_info info) {
   int socket;
   uint32_t count;
   struct iovec pieces[MAX_PIECES];
-  if (!get_socket(env, info, 2, arguments, &socket) || !get_length(env, arguments[1], "pieces", MAX_PIECES, &count)) return NULL;
+  if (!get_socket(env, info, 2, arguments, &socket) || !get_length(env, arguments[1], "pieces", MAX_PIECES, &count)) return nullptr;
   for (uint32_t at = 0; at < count; at++) {
-    if (!get_bytes(env, element(env, arguments[1], at), "piece", &pieces[at])) return NULL;
+    if (!get_bytes(env, element(env, arguments[1], at), "piece", &pieces[at])) return nullptr;
   }
   return call_result(env, sendmsg(socket, &(struct msghdr){.msg_iov = pieces, .msg_iovlen = count}, MSG_NOSIGNAL));
 }
@@ -119,7 +119,7 @@ static napi_value send_bytes(napi_env env, napi_callback_info info) {
   napi_value arguments[2];
   int socket;
   struct iovec bytes;
-  if (!get_socket(env, info, 2, arguments, &socket) || !get_bytes(env, arguments[1], "bytes", &bytes)) return NULL;
+  if (!get_socket(env, info, 2, arguments, &socket) || !get_bytes(env, arguments[1], "bytes", &bytes)) return nullptr;
   return call_result(env, send(socket, bytes.iov_base, bytes.iov_len, MSG_NOSIGNAL));
 }
 
@@ -132,7 +132,7 @@ static napi_value send_file(napi_env env, napi_callback_info info) {
       !get_descriptor(env, arguments[2], "file", &file) ||
       !get_integer(env, arguments[3], "position", 0, MAX_SAFE_INTEGER, &position) ||
       !get_integer(env, arguments[4], "length", 0, INT_MAX, &length)) {
-    return NULL;
+    return nullptr;
   }
   ssize_t sent = send(socket, head.iov_base, head.iov_len, MSG_MORE | MSG_NOSIGNAL);
   if (sent != (ssize_t)head.iov_len) return call_result(env, sent);
@@ -152,7 +152,7 @@ static napi_value get_option(napi_env env, napi_callback_info info) {
   int socket;
   int64_t level, name;
   struct iovec into;
-  if (!get_option_name(env, info, arguments, &socket, &level, &name) || !get_bytes(env, arguments[3], "into", &into)) return NULL;
+  if (!get_option_name(env, info, arguments, &socket, &level, &name) || !get_bytes(env, arguments[3], "into", &into)) return nullptr;
   socklen_t length = into.iov_len;
   return call_result(env, getsockopt(socket, level, name, into.iov_base, &length));
 }
@@ -162,7 +162,7 @@ static napi_value set_option(napi_env env, napi_callback_info info) {
   int socket;
   int64_t level, name, value;
   if (!get_option_name(env, info, arguments, &socket, &level, &name) || !get_integer(env, arguments[3], "value", 0, INT_MAX, &value)) {
-    return NULL;
+    return nullptr;
   }
   return call_result(env, setsockopt(socket, level, name, &(int){value}, sizeof(int)));
 }

@@ -96,7 +96,7 @@ export class IpcFixture {
       refreshNamenodes: async () => void this.orders.push('refresh'),
       isLongestReplica: () => this.isLongestReplica(),
       uptimeMs: () => 61_999,
-      pause: () => new Promise<void>(setImmediate),
+      pause: () => new Promise<void>((resolve) => setImmediate(resolve)),
       balancerBandwidth: () => 12_345,
       triggerReport: (incremental: boolean, namenode: string | undefined) => {
         this.orders.push(`report ${incremental} ${namenode}`);

@@ -87,7 +87,7 @@ export class ReplicaNameserviceTracker {
 
   /** Records that a leader has claimed these replicas for its nameservice. `ids` are in zigzag encoding. */
   own(nameservice: number, ids: Uint8Array): void {
-    for (const reader = new ByteReader(ids); reader.remaining > 0; ) {
+    for (const reader = new ByteReader(ids); reader.remaining > 0;) {
       const id = reader.zigzagId() as BlockId;
       const owner = this.of(id);
       if (owner === nameservice) continue;
@@ -99,7 +99,7 @@ export class ReplicaNameserviceTracker {
 
   /** Clears the owner of replicas that a leader has disowned, and reports them to the other nameservices. */
   disown(nameservice: number, ids: Uint8Array): void {
-    for (const reader = new ByteReader(ids); reader.remaining > 0; ) {
+    for (const reader = new ByteReader(ids); reader.remaining > 0;) {
       const id = reader.zigzagId() as BlockId;
       if (this.owners.get(id) !== nameservice) continue;
       this.owners.delete(id);

@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ReplicaMap, SharedReplicaMap } from './replica-map.js';
 
 const id = fc.oneof(fc.integer({ min: 0, max: 40 }), fc.maxSafeInteger()).map((value) => value as BlockId);
 const step = fc.record({ id, remove: fc.boolean(), stamp: fc.nat(), length: fc.maxSafeNat(), volume: fc.nat(200) });
 
-test('the replica map has the same content as a Map after any sets and deletes', () => {
-  fc.assert(
+test('the replica map has the same content as a Map after any sets and deletes', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 300 }), (steps) => {
       const map = new ReplicaMap();
       const model = new Map<number, [number, number, number]>();

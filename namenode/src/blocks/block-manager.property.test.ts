@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BlockManagerHarness, testDatanodeUuid } from './cluster.fixture.js';
 
 const DATANODES = 5;
@@ -28,8 +28,8 @@ const action = fc.record({
 });
 type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 
-test('after any sequence of events, the counters match the block map, and an idle cluster restores full replication', () => {
-  fc.assert(
+test('after any sequence of events, the counters match the block map, and an idle cluster restores full replication', async () => {
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 120 }), fc.integer(), (actions, seed) => {
       const cluster = new BlockManagerHarness({ safeModeThreshold: 0 }, seed).start(DATANODES, 2).lead();
       const present = new Set<number>();

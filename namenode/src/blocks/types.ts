@@ -24,11 +24,7 @@ export const BLOCK_MAP_STATE_BY_STORED = {
 
 /** DatanodeInfo.AdminStates. */
 export type AdminState =
-  | 'NORMAL'
-  | 'DECOMMISSION_INPROGRESS'
-  | 'DECOMMISSIONED'
-  | 'ENTERING_MAINTENANCE'
-  | 'IN_MAINTENANCE';
+  'NORMAL' | 'DECOMMISSION_INPROGRESS' | 'DECOMMISSIONED' | 'ENTERING_MAINTENANCE' | 'IN_MAINTENANCE';
 
 export type DatanodeStorageState = 'NORMAL' | 'READ_ONLY' | 'FAILED';
 
@@ -209,12 +205,7 @@ export interface BlockReportContext {
 
 /** DatanodeReportType. */
 export type DatanodeReportKind =
-  | 'ALL'
-  | 'LIVE'
-  | 'DEAD'
-  | 'DECOMMISSIONING'
-  | 'ENTERING_MAINTENANCE'
-  | 'IN_MAINTENANCE';
+  'ALL' | 'LIVE' | 'DEAD' | 'DECOMMISSIONING' | 'ENTERING_MAINTENANCE' | 'IN_MAINTENANCE';
 
 /** Called when a replica of a watched block was reported. */
 export interface ReplicaReportWatcher {

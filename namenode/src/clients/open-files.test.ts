@@ -11,7 +11,7 @@ test('the pages of open files have each file below the path once, in the order o
   for (const [i, src] of paths.entries())
     node.call('create', { ...layout, src, clientName: `client${i % 7}`, createFlag: 1, createParent: true });
   const pages: string[][] = [];
-  for (let id: number | undefined = -1; id !== undefined; ) {
+  for (let id: number | undefined = -1; id !== undefined;) {
     const request: RequestOf<'listOpenFiles'> = { id, types: [OpenFilesTypeProto.ALL_OPEN_FILES], path: '/a' };
     const { entries, hasMore }: ResponseOf<'listOpenFiles'> = node.call('listOpenFiles', request, { user: 'root' })
       .response!;

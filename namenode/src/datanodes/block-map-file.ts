@@ -74,7 +74,7 @@ function* recordsOf(file: DiskFile): Generator<Buffer, undefined> {
     position += length;
     return bytes;
   };
-  for (let crc = 0; position < size; ) {
+  for (let crc = 0; position < size;) {
     const frame = read(FRAME_BYTES);
     const record = read(frame.readUInt32BE(0));
     crc = crc32c(record, crc);

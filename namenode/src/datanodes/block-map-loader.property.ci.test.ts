@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BlockManagerHarness } from '../blocks/cluster.fixture.js';
 import type { BlockManager } from '../blocks/index.js';
 import { NamespaceHarness } from '../namespace/harness.fixture.js';
@@ -32,8 +32,8 @@ function contentOf(blocks: BlockManager, ids: Iterable<number>): string[] {
 
 const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, size: 'max' });
 
-test('a map that is rebuilt while commands are applied has the same content as one that saw all events', () => {
-  fc.assert(
+test('a map that is rebuilt while commands are applied has the same content as one that saw all events', async () => {
+  await fc.assert(
     fc.property(steps, fc.integer({ min: 1, max: 5 }), (some, rows) => {
       const harness = NamespaceHarness.made();
       for (const path of ['/a', '/b'] as const) {
@@ -62,6 +62,6 @@ test('a map that is rebuilt while commands are applied has the same content as o
       for (const rebuild of all) while (!rebuild.step());
       for (const rebuilt of maps) assert.deepEqual(contentOf(rebuilt, ids), contentOf(blocks, ids));
     }),
-    { numRuns: 30, includeErrorInReport: true },
+    { numRuns: 30 },
   );
 });

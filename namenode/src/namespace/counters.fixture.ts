@@ -2,7 +2,7 @@ import type { Random } from '@rfs/base/env';
 import { LAST_RESERVED_BLOCK_ID } from '@rfs/base/ids';
 import type { Store } from '@rfs/base/store';
 import { seededRandom } from '@rfs/base/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NamespaceImportLoader } from './loading/loader.js';
 import { setLastTokenSequenceNumber } from './tokens/delegation-tokens.js';
 

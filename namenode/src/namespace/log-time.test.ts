@@ -80,7 +80,7 @@ test('many elections among leaders with clock skew do not expire retry cache ent
   const harness = NamespaceHarness.made();
   timesOf(harness, [NOW_MS]);
   const { agedMs } = harness.machine.state;
-  for (; harness.term < 50; ) timesOf(harness, [NOW_MS + (++harness.term % 2 === 0 ? DAY_MS : 0)]);
+  for (; harness.term < 50;) timesOf(harness, [NOW_MS + (++harness.term % 2 === 0 ? DAY_MS : 0)]);
   assert.equal(harness.machine.state.agedMs, agedMs);
   assert.ok(elapsedMsByLeaderClock(harness.machine.state, NOW_MS, NOW_MS + DAY_MS) <= 0);
 });

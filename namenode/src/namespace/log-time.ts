@@ -23,7 +23,7 @@ export function advanceLogTime(state: NamespaceStateRow, timeMs: number): void {
   if ((step <= 0 && step >= -SKEW_MS) || timeMs > LAST_TIME_MS) return;
   state.timeMs = timeMs;
   if (state.timeTerm === state.appliedTerm) {
-    if (step > 0) state.agedMs += step < LONGEST_STEP_MS ? step : LONGEST_STEP_MS;
+    if (step > 0) state.agedMs += Math.min(step, LONGEST_STEP_MS);
     return;
   }
   if (step > SKEW_MS && state.timeTerm > 0) state.timeSteps = withStep(state.timeSteps, timeMs, step);

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { type AclEntry, formatXAttrName } from '@rfs/protocol/attributes';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AclChange } from '../generated/command.js';
 import { computeStoreDigest, MemoryStore } from '../store/index.js';
 import { randomOldCounters } from './counters.fixture.js';
@@ -204,8 +204,8 @@ function compareReads(harness: NamespaceHarness, model: ModelFs, who: TestUserNa
 }
 
 describe('the namespace compared with a simple model', () => {
-  test('the namespace responds like a reference model, writes nothing for a refused command, and survives restarts', () => {
-    fc.assert(
+  test('the namespace responds like a reference model, writes nothing for a refused command, and survives restarts', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { maxLength: 40, size: 'max' }),
         fc.integer({ min: 1, max: 50 }),
@@ -233,8 +233,8 @@ describe('the namespace compared with a simple model', () => {
     );
   });
 
-  test('the namespace stores the same bytes however the log is batched, and the purge leaves no deleted rows', () => {
-    fc.assert(
+  test('the namespace stores the same bytes however the log is batched, and the purge leaves no deleted rows', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40, size: 'max' }), fc.integer({ min: 2, max: 9 }), (steps, size) => {
         const harness = NamespaceHarness.made();
         for (const one of steps) run(harness, one);

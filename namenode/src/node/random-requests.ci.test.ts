@@ -11,7 +11,7 @@ import type {
 } from '@rfs/protocol/messages';
 import { protocols } from '@rfs/protocol/rpc';
 import type { ClientMethod, RequestOf } from '@rfs/protocol/service';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { allCallDeclarations } from '../routing/index.js';
 import { type TestCallResponse, TestNamenodeGroup } from './group.fixture.js';
 
@@ -25,7 +25,7 @@ const PORTS = { xferPort: 9866, infoPort: 9864, ipcPort: 9867, infoSecurePort: 0
 
 test('every random request of a client gets a response without internal errors, and later calls work', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.integer(), async (seed) => {
+    fc.property(fc.integer(), async (seed) => {
       const random = seededRandom(seed);
       const requests = new RandomRequestGenerator(protocols.client, random);
       const group = new TestNamenodeGroup();
@@ -55,10 +55,10 @@ test('every random request of a client gets a response without internal errors, 
   );
 });
 
-test('random requests of a datanode in the cluster cause no internal error either', () => {
+test('random requests of a datanode in the cluster cause no internal error either', async () => {
   const callbacks = { reply: () => undefined, fail: () => undefined };
   const storageInfo = { layoutVersion: 1, namespceID: 7, clusterID: 'CID-1', cTime: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), (seed) => {
       const random = seededRandom(seed);
       const requests = new RandomRequestGenerator(protocols.datanode, random);

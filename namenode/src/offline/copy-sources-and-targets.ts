@@ -58,7 +58,7 @@ const END_OF_ALL = Uint8Array.of(0xff, 0xff);
 const MAX_BACKLOG_BYTES = 16 << 20;
 
 export async function* iterateRowPages(page: RowPageReader): AsyncGenerator<readonly Row[]> {
-  for (let rows = await page(Uint8Array.of(0)); rows.length > 0; ) {
+  for (let rows = await page(Uint8Array.of(0)); rows.length > 0;) {
     yield rows;
     rows = await page(Uint8Array.from([...rows.at(-1)!.key, 0]));
   }

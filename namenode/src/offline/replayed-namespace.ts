@@ -80,7 +80,7 @@ export function removeLocalStoreCopy(nameDirectory: string): void {
 
 /** Reads the entries from `from` to the end. Throws JournalCorruption. */
 export function* journalBatches(journal: Journal, from: number): Generator<LogEntry[]> {
-  for (let next = from; next <= journal.lastIndex; ) {
+  for (let next = from; next <= journal.lastIndex;) {
     const entries = journal.read(next as LogIndex, (journal.lastIndex + 1) as LogIndex, BATCH_BYTES);
     next += entries.length;
     yield entries;

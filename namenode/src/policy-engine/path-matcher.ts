@@ -78,7 +78,7 @@ function codeUnitsOf(text: string, hasWildcards: boolean, units: number[] = []):
 function matchesPattern(pattern: readonly number[], path: string, orAncestor: boolean): boolean {
   let star = -1;
   let resumeAt = 0;
-  for (let next = 0, at = 0; ; ) {
+  for (let next = 0, at = 0; ;) {
     const unit = pattern[next];
     if (unit === undefined && (at === path.length || (orAncestor && path.charCodeAt(at) === SLASH))) return true;
     if (unit === ANY_TEXT) {

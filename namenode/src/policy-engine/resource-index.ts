@@ -29,7 +29,7 @@ export class PolicyResourceIndex<T> {
     const { path } = request;
     const found: T[] = [];
     let at = 0;
-    for (let node: Node<T> | undefined = this.root; node !== undefined && path.startsWith(node.label, at); ) {
+    for (let node: Node<T> | undefined = this.root; node !== undefined && path.startsWith(node.label, at);) {
       for (const { matches, value } of node.entries) if (matches(request)) found.push(value);
       at += node.label.length;
       node = at < path.length ? node.children.get(path.charCodeAt(at)) : undefined;

@@ -116,7 +116,7 @@ export async function openRemoteState(deps: NamenodeStateDeps): Promise<Namenode
 /** Unlike the blocking reads that follow, this wait lets the process handle signals and log why it is waiting. */
 async function awaitStore(connection: RemoteStoreConnection, { clock, log }: NamenodeEnv): Promise<void> {
   const endMs = clock.monotonicMs() + START_WAIT_MS;
-  for (let logged = ''; ; ) {
+  for (let logged = ''; ;) {
     const result = await new Promise((resolve) => connection.read({ keys: [], ranges: [] }, resolve));
     if (!(result instanceof Error)) return;
     if (clock.monotonicMs() >= endMs) {

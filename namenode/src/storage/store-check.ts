@@ -37,7 +37,7 @@ export async function findClosedStoreDamage(
   const file = disk.open(path);
   try {
     const steps = checkLmdbFile(file, maxBytes);
-    for (let sliceMs = clock.monotonicMs(); ; ) {
+    for (let sliceMs = clock.monotonicMs(); ;) {
       const step = steps.next();
       if (step.done) return step.value;
       if (clock.monotonicMs() - sliceMs < SLICE_MS) continue;

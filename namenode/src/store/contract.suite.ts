@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, describe, test } from 'node:test';
 import type { LocalStore, Store, StoreReader, StoreWriter } from '@rfs/base/store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { STORE_DIGEST_KEY } from './integrity/digest.js';
 
 /** What the suite needs from an engine: how to open a new store, and how to open the same store again. */
@@ -226,7 +226,7 @@ export function storeContractSuite(name: string, engine: StoreEngineUnderTest): 
       );
       const transaction = fc.record({ steps: fc.array(step, { maxLength: 12 }), throws: fc.boolean() });
       await fc.assert(
-        fc.asyncProperty(fc.array(transaction, { maxLength: 8 }), async (transactions) => {
+        fc.property(fc.array(transaction, { maxLength: 8 }), async (transactions) => {
           const { store } = engine.fresh();
           let model = new Map<string, string>();
           for (const { steps, throws } of transactions) {

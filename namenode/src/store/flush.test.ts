@@ -83,7 +83,7 @@ test('a request for durability does not wait for the flush interval, and writes 
 });
 
 function turn(): Promise<void> {
-  return new Promise(setImmediate);
+  return new Promise((resolve) => setImmediate(resolve));
 }
 
 function settled(begin: (done: (error: Error | null) => void) => void): Promise<void> {

@@ -23,8 +23,8 @@ export async function copyLmdbFile(database: LmdbNativeDatabase, from: string, t
     let length = readSync(source, chunk, 0, META_PAGES * pageBytes, 0);
     const target = await open(to, TARGET_FLAGS);
     try {
-      for (let position = 0; length > 0; ) {
-        for (let at = 0; at < length; ) at += (await target.write(chunk, at, length - at, position + at)).bytesWritten;
+      for (let position = 0; length > 0;) {
+        for (let at = 0; at < length;) at += (await target.write(chunk, at, length - at, position + at)).bytesWritten;
         position += length;
         length = await readPages(source, chunk.subarray(0, fileBytes - position), position, pageBytes);
       }

@@ -48,7 +48,7 @@ export class ScratchDatabase {
    */
   forEach<Item>(items: Iterable<Item>, visit: (item: Item) => void): void {
     const iterator = items[Symbol.iterator]();
-    for (let isDone = false; !isDone; ) {
+    for (let isDone = false; !isDone;) {
       this.database.transactionSync(() => {
         for (let count = 0; count < BATCH && !isDone; count++) {
           const next = iterator.next();

@@ -16,8 +16,8 @@ export function isDiskFullError(error: Error, directory: string): boolean {
   const { ENOSPC, EDQUOT, EIO } = constants.errno;
   if (code !== EIO) return code === ENOSPC || code === EDQUOT;
   // LMDB reports a partial write as EIO.
-  const { bavail, bsize } = statfsSync(directory);
-  return bavail * bsize < MIN_FREE_BYTES;
+  const { bavail, frsize } = statfsSync(directory);
+  return bavail * frsize < MIN_FREE_BYTES;
 }
 
 /** A high estimate of the pages that a transaction writes: each row may copy a page, and new pages may be half empty. */

@@ -28,9 +28,9 @@ const COMPILED = join(__dirname, '../dist/compiled');
 const CHECKSUM_BYTES = 4;
 
 const [major, minor] = process.versions.node.split('.').map(Number);
-// npm only warns about `engines`. Node.js 21, 22.0 and 22.1 are newer than 20.19, but lack crc32.
-if (major < 20 || (major === 20 && minor < 19) || crc32 === undefined) {
-  process.stderr.write(`rfs does not run on Node.js ${process.versions.node}. Install the newest 24 or 26.\n`);
+// npm only warns about `engines`. Node.js 26.0 does not report the unit of a disk's capacity.
+if (major < 26 || (major === 26 && minor < 1)) {
+  process.stderr.write(`rfs does not run on Node.js ${process.versions.node}. Install version 26.1 or newer.\n`);
   process.exit(1);
 }
 

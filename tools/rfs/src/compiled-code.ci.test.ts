@@ -74,10 +74,10 @@ test('a package starts if its files have the time 0', () => {
 
 test('a Node.js that is too old is named', () => {
   const pretend = join(directory, 'old.cjs');
-  writeFileSync(pretend, "Object.defineProperty(process.versions, 'node', { value: '20.9.0' });");
+  writeFileSync(pretend, "Object.defineProperty(process.versions, 'node', { value: '24.9.0' });");
   assert.throws(() => versionAfter(`export NODE_OPTIONS='-r "${pretend}"' && exec 2>&1`), {
     status: 1,
-    stdout: /^rfs does not run on Node.js 20.9.0\. Install/,
+    stdout: /^rfs does not run on Node.js 24.9.0\. Install/,
   });
 });
 

@@ -1,12 +1,11 @@
 #!/usr/bin/env bash
-# node_versions.sh [VERSION...]: newer versions of Node.js run the tests of the parts that use it most (sockets, HTTP, disks,
-# native packages, threads), and a cluster. Without arguments these are 22 and the version of the image. `all` as first
-# argument runs all tests.
+# node_versions.sh [all] VERSION...: other versions of Node.js run the tests of the parts that use it most (sockets, HTTP, disks,
+# native packages, threads), and a cluster. `all` runs all tests.
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 parts=(common/base/src/disk common/protocol/src/rpc namenode/src/store /http/ datanode/src/transfer
   webhdfs-api/src/datanode command/meta features/remote-store)
 if [ "${1:-}" = all ]; then parts=(""); shift; fi
-[ $# -gt 0 ] || set -- 22 "$(sed -n 's/^ARG BASE=node:\([0-9]*\).*/\1/p' "$project/docker/Dockerfile")"
+[ $# -gt 0 ] || wrong "name a version of Node.js"
 path=$PATH
 for version in "$@"; do
   node=$(PATH=$path node_binary "$version")

@@ -28,8 +28,8 @@ interface Iteration {
  */
 function directoryForSmallDisks(): string {
   const fits = (directory: string): boolean => {
-    const { bfree, bavail, bsize } = statfsSync(directory);
-    return bfree === bavail && bavail * bsize > 8 * CAPACITY_BYTES;
+    const { bfree, bavail, frsize } = statfsSync(directory);
+    return bfree === bavail && bavail * frsize > 8 * CAPACITY_BYTES;
   };
   const root = [tmpdir(), '/dev/shm'].find((directory) => existsSync(directory) && fits(directory)) ?? tmpdir();
   return mkdtempSync(join(root, 'rfs-balancer-'));
@@ -39,10 +39,10 @@ test('the balancer fills an empty datanode, and only one balancer may run at a t
   const directory = directoryForSmallDisks();
   const excluded = join(directory, 'exclude');
   writeFileSync(excluded, '');
-  const { blocks, bsize } = statfsSync(directory);
+  const { blocks, frsize } = statfsSync(directory);
   const settings = {
     'dfs.hosts.exclude': excluded,
-    'dfs.datanode.du.reserved': `${blocks * bsize - CAPACITY_BYTES}`,
+    'dfs.datanode.du.reserved': `${blocks * frsize - CAPACITY_BYTES}`,
     'dfs.namenode.redundancy.interval.seconds': '1',
     'dfs.heartbeat.interval': '1',
     'dfs.blocksize': `${BLOCK_BYTES}`,

@@ -183,7 +183,7 @@ test('the server waits for a slow reader, and stops reading when the client disc
   response.pause();
   // When the sockets are full, no more pieces are read, however long the event loop runs.
   let before = -1;
-  for (let still = 0; still < 50; ) {
+  for (let still = 0; still < 50;) {
     still = made === before ? still + 1 : 0;
     before = made;
     await new Promise((resolve) => setImmediate(resolve));

@@ -5,7 +5,7 @@ import { after, before, test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
 import { HttpAuthenticator } from '@rfs/protocol/http';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import fastify from 'fastify';
 import { operations } from '../operations/index.js';
 import { DEFAULT_VALIDATION_PATTERNS, parameters } from '../parameters/index.js';
@@ -86,7 +86,7 @@ const requestArbitrary = fc.record({
 
 test('every request gets an answer of WebHDFS and never triggers a bug', async () => {
   await fc.assert(
-    fc.asyncProperty(requestArbitrary, async ({ method, path, op, query }) => {
+    fc.property(requestArbitrary, async ({ method, path, op, query }) => {
       const pairs = [`op=${op}`, ...query.map(([name, text]) => `${name}=${text}`)];
       const { status, body } = await responseTo(method, `/webhdfs/v1/${path}?${pairs.join('&')}`);
       assert.ok(status >= 200 && status < 500, `${status}`);

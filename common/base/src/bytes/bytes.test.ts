@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ByteReader, ByteWriter, MalformedBytes } from './index.js';
 
 const safe = fc.oneof(
@@ -52,8 +52,8 @@ const pairs: readonly [string, fc.Arbitrary<number>, (w: ByteWriter, v: number) 
 
 describe('reading returns what was written', () => {
   for (const [name, values, write, read] of pairs) {
-    test(name, () => {
-      fc.assert(
+    test(name, async () => {
+      await fc.assert(
         fc.property(fc.array(values, { minLength: 1, maxLength: 8 }), fc.integer({ min: 0, max: 3 }), (list, lead) => {
           const writer = new ByteWriter(1);
           for (let i = 0; i < lead; i++) writer.uint8(0xee);
@@ -78,13 +78,13 @@ function naiveVarint(value: bigint): number[] {
   }
 }
 
-test('varints have the same bytes as in protobuf', () => {
+test('varints have the same bytes as in protobuf', async () => {
   const written = (write: (writer: ByteWriter) => void): number[] => {
     const writer = new ByteWriter(1);
     write(writer);
     return [...writer.written()];
   };
-  fc.assert(
+  await fc.assert(
     fc.property(safe, int32, (wide, narrow) => {
       const wideBig = BigInt(wide);
       assert.deepEqual(
@@ -112,8 +112,8 @@ test('varints have the same bytes as in protobuf', () => {
   );
 });
 
-test('any 64-bit value is read as the nearest double, or as a foreign id', () => {
-  fc.assert(
+test('any 64-bit value is read as the nearest double, or as a foreign id', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: 0n, max: 2n ** 64n - 1n }), (value) => {
       const bytes = Uint8Array.from(naiveVarint(value));
       assert.equal(new ByteReader(bytes).varint64(), Number(value));
@@ -126,8 +126,8 @@ test('any 64-bit value is read as the nearest double, or as a foreign id', () =>
   assert.ok(Number.isNaN(new ByteReader(Uint8Array.from(naiveVarint(2n ** 60n))).varintId()));
 });
 
-test('text and bytes of any length, with and without a length prefix, survive a round trip', () => {
-  fc.assert(
+test('text and bytes of any length, with and without a length prefix, survive a round trip', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: 'grapheme', maxLength: 200 }), fc.uint8Array({ maxLength: 300 }), (text, bytes) => {
       const writer = new ByteWriter(1);
       writer.string(text);
@@ -221,8 +221,8 @@ describe('malformed bytes', () => {
     }
   });
 
-  test('random bytes are read or refused, and never read past their end', () => {
-    fc.assert(
+  test('random bytes are read or refused, and never read past their end', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), fc.array(fc.nat(20), { maxLength: 20 }), (bytes, choices) => {
         const padded = new Uint8Array(bytes.length + 20).fill(0x01);
         padded.set(bytes);

@@ -1,5 +1,5 @@
 import '@abraham/reflection';
-import { createPrivateKey, KeyObject, webcrypto } from 'node:crypto';
+import { createPrivateKey, KeyObject } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
@@ -20,10 +20,10 @@ export class CertificateAuthority {
   /** True if `open` has just created the CA. */
   readonly isNew: boolean;
   private readonly certificate: x509.X509Certificate;
-  private readonly key: webcrypto.CryptoKey;
+  private readonly key: CryptoKey;
   private readonly clock: Clock;
 
-  private constructor(certificate: x509.X509Certificate, key: webcrypto.CryptoKey, clock: Clock, isNew: boolean) {
+  private constructor(certificate: x509.X509Certificate, key: CryptoKey, clock: Clock, isNew: boolean) {
     this.isNew = isNew;
     this.certificate = certificate;
     this.key = key;
@@ -48,7 +48,7 @@ export class CertificateAuthority {
       );
     }
     const der = createPrivateKey(readFileSync(keyFile)).export({ type: 'pkcs8', format: 'der' });
-    const key = await webcrypto.subtle.importKey('pkcs8', der, ALGORITHM, false, ['sign']);
+    const key = await crypto.subtle.importKey('pkcs8', der, ALGORITHM, false, ['sign']);
     return new CertificateAuthority(new x509.X509Certificate(readFileSync(certificateFile, 'utf8')), key, clock, isNew);
   }
 
@@ -81,11 +81,11 @@ export class CertificateAuthority {
     writePrivateFile(join(directory, 'tls.key'), pemOf(privateKey));
     writeDurableFile(join(directory, 'tls.crt'), `${certificate.toString('pem')}\n`);
     writeDurableFile(join(directory, 'ca.crt'), `${this.certificate.toString('pem')}\n`);
-    return certificate.notAfter < this.certificate.notAfter ? certificate.notAfter : this.certificate.notAfter;
+    return new Date(Math.min(certificate.notAfter.getTime(), this.certificate.notAfter.getTime()));
   }
 }
 
-async function makeAuthority(clock: Clock): Promise<{ certificate: x509.X509Certificate; key: webcrypto.CryptoKey }> {
+async function makeAuthority(clock: Clock): Promise<{ certificate: x509.X509Certificate; key: CryptoKey }> {
   const keys = await newKeys();
   const identifier = await x509.SubjectKeyIdentifierExtension.create(keys.publicKey);
   const certificate = await x509.X509CertificateGenerator.createSelfSigned({
@@ -108,10 +108,10 @@ function validity(clock: Clock, days: number): { notBefore: Date; notAfter: Date
   return { notBefore: new Date(beginMs), notAfter: new Date(beginMs + days * DAY_MS) };
 }
 
-function newKeys(): Promise<webcrypto.CryptoKeyPair> {
-  return webcrypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
+function newKeys(): Promise<{ publicKey: CryptoKey; privateKey: CryptoKey }> {
+  return crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
 }
 
-function pemOf(key: webcrypto.CryptoKey): string {
+function pemOf(key: CryptoKey): string {
   return KeyObject.from(key).export({ type: 'pkcs8', format: 'pem' }) as string;
 }

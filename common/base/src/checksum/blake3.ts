@@ -20,7 +20,7 @@ export class Blake3 {
 
   /** Adds bytes to the digest. The caller may change them afterwards. */
   update(bytes: Uint8Array): this {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const missing = SUBTREE_BYTES - ((this.hashedBytes + this.collectedBytes) % SUBTREE_BYTES);
       const chunk = fastSubarray(bytes, at, Math.min(missing, bytes.length - at));
       at += chunk.length;

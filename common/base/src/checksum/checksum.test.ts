@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AssertionFailure } from '../assert/index.js';
 import { seededRandom } from '../system/index.js';
 import * as portable from './chunks.js';
@@ -19,16 +19,16 @@ function naiveCrc32c(bytes: Uint8Array): number {
   return (crc ^ 0xffffffff) >>> 0;
 }
 
-test('crc32c is the Castagnoli CRC of RFC 3720, also when computed piece by piece', () => {
+test('crc32c is the Castagnoli CRC of RFC 3720, also when computed piece by piece', async () => {
   assert.equal(crc32c(Buffer.from('123456789')), 0xe3069283);
   assert.equal(crc32c(new Uint8Array(32)), 0x8a9136aa);
   assert.equal(crc32c(Buffer.from('6789'), crc32c(Buffer.from('12345'))), 0xe3069283);
-  fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => crc32c(bytes) === naiveCrc32c(bytes)));
+  await fc.assert(fc.property(fc.uint8Array({ maxLength: 300 }), (bytes) => crc32c(bytes) === naiveCrc32c(bytes)));
 });
 
-test('the CRC32C in JavaScript is the same, also when it is continued', () => {
+test('the CRC32C in JavaScript is the same, also when it is continued', async () => {
   const bytes = fc.uint8Array({ maxLength: 300, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(
       bytes,
       bytes,
@@ -37,8 +37,8 @@ test('the CRC32C in JavaScript is the same, also when it is continued', () => {
   );
 });
 
-test('the CRCs of two parts combine to the CRC of the whole', () => {
-  fc.assert(
+test('the CRCs of two parts combine to the CRC of the whole', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 2000 }), fc.uint8Array({ maxLength: 2000 }), (a, b) => {
       assert.equal(combineCrcs(crc32c(a), crc32c(b), b.length), crc32c(b, crc32c(a)));
     }),
@@ -57,8 +57,8 @@ for (const [where, { computeChunkCrcs, verifyChunkCrcs }] of [
   ['', usual],
   [' (without the native addon)', portable],
 ] as const) {
-  test(`computed checksums match the definition and pass verification${where}`, () => {
-    fc.assert(
+  test(`computed checksums match the definition and pass verification${where}`, async () => {
+    await fc.assert(
       fc.property(region, ({ bytesPerChecksum, length, dataOffset, checksumsOffset, seed }) => {
         const data = seededRandom(seed).bytes(dataOffset + length + 3);
         const chunks = Math.ceil(length / bytesPerChecksum);
@@ -82,8 +82,8 @@ for (const [where, { computeChunkCrcs, verifyChunkCrcs }] of [
     );
   });
 
-  test(`any change of data or checksums is found, at the first chunk that changed${where}`, () => {
-    fc.assert(
+  test(`any change of data or checksums is found, at the first chunk that changed${where}`, async () => {
+    await fc.assert(
       fc.property(
         region.filter(({ length }) => length > 0),
         fc.array(fc.tuple(fc.nat(), fc.integer({ min: 1, max: 255 }), fc.boolean()), { minLength: 1, maxLength: 4 }),
@@ -126,10 +126,10 @@ test('blake3 of pieces equals blake3 of the whole, and the published value', () 
   assert.equal(Buffer.from(hash.update(Buffer.from('bc')).digest()).toString('hex'), abc);
 });
 
-test('blake3 of long data does not depend on its pieces, or on digests in between', () => {
+test('blake3 of long data does not depend on its pieces, or on digests in between', async () => {
   const data = Uint8Array.from({ length: 2_000_000 }, (_, at) => at % 251);
   const length = fc.oneof(fc.constantFrom(0, 1, 64_512, 65_535, 65_536), fc.nat(200_000));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(length, fc.boolean()), { maxLength: 10 }), (steps) => {
       const [hash, plain] = [new Blake3(), createNativeBlake3()];
       let at = 0;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AssertionFailure } from '../assert/index.js';
 import { seededRandom } from '../system/index.js';
 import { IdToIntMap, LruCache, PerUserPermits, RingBuffer } from './index.js';
 
-test('a ring buffer behaves like a queue', () => {
-  fc.assert(
+test('a ring buffer behaves like a queue', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: -3, max: 40 })), (steps) => {
       const ring = new RingBuffer<number>();
       const model: number[] = [];
@@ -45,8 +45,8 @@ const anyId = fc.oneof(
   fc.integer({ min: 1_073_741_825, max: 1_073_741_850 }),
 );
 
-test('an id map behaves like a Map', () => {
-  fc.assert(
+test('an id map behaves like a Map', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), anyId, fc.nat()), { maxLength: 300 }), (steps) => {
       const map = new IdToIntMap();
       const model = new Map<number, number>();

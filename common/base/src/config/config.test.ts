@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   ConfigError,
   clientConfigRules,
@@ -356,10 +356,10 @@ describe('configuration files', () => {
   });
 });
 
-test('values written as XML are read back unchanged', () => {
+test('values written as XML are read back unchanged', async () => {
   // XML cannot contain control characters, and names are trimmed.
   const text = fc.string({ unit: 'grapheme', maxLength: 30 }).map((value) => value.replace(/\p{C}/gu, '').trim());
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.dictionary(
         text.filter((name) => name !== ''),

@@ -164,7 +164,7 @@ export class SimulatedInode {
       if (index < lengthReached) length = bytes === undefined ? position : Math.max(length, end);
       else if (index === lengthReached && bytes !== undefined && end > length && random.below(2) === 0)
         length += random.below(end - length + 1);
-      for (let from = position; from < end; ) {
+      for (let from = position; from < end;) {
         const sector = Math.floor(from / SECTOR_BYTES);
         const to = Math.min(end, (sector + 1) * SECTOR_BYTES);
         sectors[sector] ??= draw(ofSectors);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { idFromHalves, idFromText, idHigh, idLow, idToText, isId, UNREPRESENTABLE_ID } from './index.js';
 
 /** The rule at the top of index.ts in bigint arithmetic: how a 64-bit wire value is represented in memory. */
@@ -17,8 +17,8 @@ const wireValue = fc.oneof(
   fc.constantFrom(0n, 1n, -1n, 2n ** 32n, 2n ** 53n - 1n, 2n ** 53n, -(2n ** 63n), -(2n ** 63n) + 2n ** 53n - 1n),
 );
 
-test('every 64-bit wire id maps to its specified JavaScript number, or is marked as a foreign id', () => {
-  fc.assert(
+test('every 64-bit wire id maps to its specified JavaScript number, or is marked as a foreign id', async () => {
+  await fc.assert(
     fc.property(wireValue, (wire) => {
       const unsigned = BigInt.asUintN(64, wire);
       const id = idFromHalves(Number(unsigned >> 32n), Number(unsigned & 0xffffffffn));
@@ -31,8 +31,8 @@ test('every 64-bit wire id maps to its specified JavaScript number, or is marked
   );
 });
 
-test('every safe integer except one represents a different wire value', () => {
-  fc.assert(
+test('every safe integer except one represents a different wire value', async () => {
+  await fc.assert(
     fc.property(fc.maxSafeInteger(), (id) => {
       assert.equal(idFromHalves(idHigh(id), idLow(id)), id);
       assert.equal(idFromText(idToText(id)), id);

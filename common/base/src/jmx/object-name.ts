@@ -61,7 +61,7 @@ function fits(pattern: string, text: string): boolean {
   let at = 0;
   let star = -1;
   let resume = 0;
-  for (let i = 0; i < text.length; ) {
+  for (let i = 0; i < text.length;) {
     const wanted = pattern[at];
     if (wanted === '*') {
       star = at++;

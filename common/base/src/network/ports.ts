@@ -9,11 +9,6 @@ import { systemRandom } from '../system/index.js';
 const LOWEST = 20_000;
 const HIGHEST = 32_000;
 const ATTEMPTS = 200;
-/**
- * The size of `sun_path` in unix(7). Node.js 20 pads a shorter name of an abstract socket and later versions do not, so
- * only a name of this length is the same in all versions.
- */
-const SOCKET_NAME_BYTES = 108;
 
 /**
  * Finds free TCP ports. Each port is given out only once, by this process and by all others that search at the same
@@ -75,7 +70,7 @@ function claim(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const server = createServer();
     server.once('error', (error: NodeJS.ErrnoException) => resolve(error.code !== 'EADDRINUSE'));
-    server.listen(`\0rfs-port-${host}:${port}`.padEnd(SOCKET_NAME_BYTES), () => resolve(true)).unref();
+    server.listen(`\0rfs-port-${host}:${port}`, () => resolve(true)).unref();
   });
 }
 

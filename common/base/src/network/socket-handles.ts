@@ -1,7 +1,15 @@
 // All uses of `_handle`, the private libuv handle of Node.js's sockets and servers. `node:cluster` uses it in the same
 // ways (docs/contributing/datanode.md#the-data-path).
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type OnReadOpts, type Server, Socket } from 'node:net';
+import {
+  type AddressInfo,
+  connect,
+  createServer,
+  type OnReadOpts,
+  type Server,
+  Socket,
+  type SocketConstructorOpts,
+} from 'node:net';
 import { StartRefused } from '../failure/index.js';
 import { loadTcpSystemCalls } from '../system/index.js';
 
@@ -41,7 +49,8 @@ export function rewrapSocketWithReadBuffer(
   const owner = socket as HandleOwner;
   const adopting = { ...options, handle: owner._handle, readable: true, writable: true };
   owner._handle = null;
-  return new Socket(adopting);
+  // The documented `handle` is a BoundSocket, but the constructor takes any handle.
+  return new Socket(adopting as SocketConstructorOpts);
 }
 
 /**
@@ -134,7 +143,7 @@ export async function selfTestSocketHandles(): Promise<Error | undefined> {
     if (signal.aborted) return signal.reason as Error;
     throw new StartRefused(
       `Node.js ${process.versions.node} has changed socket internals that rfs needs: ${(error as Error).message}. ` +
-        'Use Node.js 24 or 26, or a newer release of rfs',
+        'Use Node.js 26, or a newer release of rfs',
     );
   } finally {
     clearTimeout(timer);

@@ -4,8 +4,7 @@ import { availableParallelism } from 'node:os';
 const CGROUPS = '/sys/fs/cgroup';
 
 /**
- * The cores that this process can keep busy. `availableParallelism` of Node.js 20 ignores the CPU limit of a container or
- * of a systemd unit.
+ * The cores that this process can keep busy, within the CPU limits of its container or systemd unit, and of all above it.
  */
 export function usableCores(): number {
   return Math.min(availableParallelism(), Math.ceil(cgroupCpuLimit(readOrEmpty)));

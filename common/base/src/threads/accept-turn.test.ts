@@ -32,7 +32,7 @@ test('a burst of connections is spread evenly, and the turn moves much less ofte
   ] as const) {
     const { turns, holder } = workersWith(0, 0, 0, 0);
     let passes = 0;
-    for (let queued = burst; queued > 0; ) {
+    for (let queued = burst; queued > 0;) {
       const turn = turns[holder()]!;
       if (turn.keepOrPass(queued)) {
         turn.setAcceptedCount(turn.connectionCount + 1);

@@ -4,7 +4,7 @@ import { type ErrorClassesByName, ErrorCodec } from './errors.js';
 
 /** What is needed of a `Worker` or a `MessagePort`. */
 interface Port {
-  postMessage(batch: Batch, transfer?: readonly ArrayBuffer[]): void;
+  postMessage(batch: Batch, transfer: ArrayBuffer[]): void;
   on(event: 'message', listener: (batch: Batch) => void): unknown;
 }
 
@@ -104,7 +104,7 @@ export class ThreadChannel<Remote> {
   /** Posts the deferred notifications now. */
   flush(): void {
     const batch = this.deferred.splice(0);
-    if (batch.length > 0 && this.closedBy === undefined) this.port.postMessage(batch);
+    if (batch.length > 0 && this.closedBy === undefined) this.port.postMessage(batch, []);
   }
 
   /** Rejects the calls that wait. Nothing is sent or received any more. */
@@ -121,7 +121,7 @@ export class ThreadChannel<Remote> {
   private post(message: Request | Reply, values: readonly unknown[]): void {
     if (this.closedBy !== undefined) return;
     const buffers = values.flatMap((value) => transfers.get(value as object) ?? []);
-    this.port.postMessage([...this.deferred, message], buffers.length === 0 ? undefined : buffers);
+    this.port.postMessage([...this.deferred, message], buffers);
     this.deferred.length = 0;
   }
 

@@ -87,9 +87,7 @@ export function serveParent<Parent>(handlers: object): ThreadChannel<Parent> {
     },
   );
   channel.serve(handlers, {
-    // Node.js 20 crashes at a disconnect while it delivers the messages that arrived before the first listener.
-    'child.close': () =>
-      parentPort ? parentPort.close() : void setImmediate(() => process.connected && process.disconnect()),
+    'child.close': () => (parentPort ? parentPort.close() : void (process.connected && process.disconnect?.())),
   } satisfies Closable);
   return channel;
 }

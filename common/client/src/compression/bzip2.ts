@@ -25,7 +25,7 @@ export async function* bunzip2(input: BufferedStreamReader): AsyncGenerator<Uint
   while (!(await input.atEnd())) {
     const header = Buffer.from(await input.take(HEADER_BYTES));
     if (!/^BZh[1-9]$/.test(header.toString('latin1'))) throw new MalformedBytes('not in bzip2 format');
-    for (let start = 0; ; ) {
+    for (let start = 0; ;) {
       const bytes = await input.peek(MAX_BLOCK_BYTES);
       const magic = bitsAt(bytes, start, MAGIC_BITS);
       if (magic === END_MAGIC) {

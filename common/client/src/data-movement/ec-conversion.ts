@@ -165,7 +165,7 @@ async function mustSurviveRackLoss(
 function blockWriter(output: DfsOutputStream, lengths: readonly number[]): (piece: Uint8Array) => Promise<void> {
   let [block, filled] = [0, 0];
   return async (piece) => {
-    for (let at = 0; at < piece.length; ) {
+    for (let at = 0; at < piece.length;) {
       const length = lengths[block];
       if (length === undefined) throw refused('it was changed during its conversion');
       const chunk = piece.subarray(at, at + length - filled);

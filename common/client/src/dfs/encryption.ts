@@ -38,7 +38,7 @@ export class DfsEncryption {
 
   /** All zones. Only superusers may list them. */
   async *zones(): AsyncGenerator<EncryptionZoneProto, void> {
-    for (let id = 0; ; ) {
+    for (let id = 0; ;) {
       const { zones, hasMore } = await this.namenodes.call('listEncryptionZones', { id });
       yield* zones;
       if (!hasMore || zones.length === 0) return;

@@ -105,7 +105,7 @@ export class FakeDatanode {
     this.open++;
     this.accepted++;
     const session = new Session(this, this.others, socket);
-    socket.on('data', (chunk) => session.take(chunk));
+    socket.on('data', (chunk: Buffer) => session.take(chunk));
     socket.on('error', () => socket.destroy());
     socket.on('close', () => {
       this.sockets.delete(socket);

@@ -3,7 +3,7 @@ import { afterEach, test } from 'node:test';
 import { FailureError } from '@rfs/base/failure';
 import { seededRandom } from '@rfs/base/system';
 import { failure } from '@rfs/protocol/exceptions';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { DfsClient } from './client.js';
 import { FakeCluster } from './fake-cluster.fixture.js';
 
@@ -86,7 +86,7 @@ test('after any writes, flushes, syncs and appends, the datanodes have exactly t
   );
   let run = 0;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 25 }), fc.integer(), async (steps, seed) => {
+    fc.property(fc.array(step, { maxLength: 25 }), fc.integer(), async (steps, seed) => {
       const path = `/file${run++}`;
       const chance = seededRandom(seed);
       const written: Uint8Array[] = [];

@@ -20,7 +20,7 @@ export class DfsS3Keys {
 
   /** The keys of a user, sorted by id. Without a user, a superuser gets all keys, and others get their own. */
   async *list(user?: string): AsyncGenerator<RfsS3KeyProto, void> {
-    for (let startAfter: string | undefined; ; ) {
+    for (let startAfter: string | undefined; ;) {
       const { keys, nextAfter } = await this.namenodes.call('rfsListS3Keys', { user, startAfter });
       yield* keys;
       if (nextAfter === undefined) return;

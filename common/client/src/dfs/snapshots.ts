@@ -53,7 +53,7 @@ export class DfsSnapshots {
   /** The paths of the files below a directory that are being written, and so may still grow in its snapshots. For superusers. */
   async openFiles(directory: string): Promise<string[]> {
     const paths: string[] = [];
-    for (let id = 0; ; ) {
+    for (let id = 0; ;) {
       const types = [OpenFilesTypeProto.ALL_OPEN_FILES];
       const { entries, hasMore } = await this.namenodes.call('listOpenFiles', { id, types, path: directory });
       // The namenode also lists /ab for /a.

@@ -14,7 +14,7 @@ export class DfsUndelete {
 
   /** The entries that were deleted from a directory, sorted by name. Throws FailureError. */
   async *list(src: string): AsyncGenerator<RfsDeletedProto, void> {
-    for (let startAfter: string | undefined = ''; startAfter !== undefined; ) {
+    for (let startAfter: string | undefined = ''; startAfter !== undefined;) {
       const page: { entries: RfsDeletedProto[]; hasMore: boolean } = await this.namenodes.call('rfsListDeleted', {
         src,
         startAfter,

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { type ErasureCodingPolicy, SYSTEM_EC_POLICIES } from '@rfs/protocol/erasure-coding';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ErasureCoder } from './coder.js';
 
 function policyOf(codec: string, dataUnits: number, parityUnits: number): ErasureCodingPolicy {
@@ -59,7 +59,7 @@ test('parity has the same bytes as in Hadoop', () => {
   }
 });
 
-test('any internal blocks can be computed from any others, from cells of any length and in any pieces', () => {
+test('any internal blocks can be computed from any others, from cells of any length and in any pieces', async () => {
   const random = seededRandom('coder');
   const cases = fc.constantFrom(...RECORDED).chain(([codec, dataUnits, { length: parityUnits }]) =>
     fc.record({
@@ -68,7 +68,7 @@ test('any internal blocks can be computed from any others, from cells of any len
       length: fc.oneof(fc.integer({ min: 1, max: 40 }), fc.integer({ min: 16_000, max: 50_000 })),
     }),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(cases, ({ policy, order, length }) => {
       const { dataUnits, parityUnits } = policy;
       const coder = new ErasureCoder(policy);

@@ -15,7 +15,7 @@ export async function* readBlockGroupRange(
 ): AsyncGenerator<Uint8Array, void> {
   const { dataUnits, cellSizeBytes } = reader.policy;
   const allData = Array.from({ length: dataUnits }, (_, index) => index);
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const cell = Math.floor(at / cellSizeBytes);
     const first = cell % dataUnits;
     const inCell = at % cellSizeBytes;

@@ -127,7 +127,7 @@ export class BlockReader {
   async nextBytes(lengthBytes: number): Promise<Uint8Array[]> {
     this.reclaim();
     const pieces: Uint8Array[] = [];
-    for (let left = lengthBytes; left > 0; ) {
+    for (let left = lengthBytes; left > 0;) {
       const piece = await this.take(left);
       if (piece === undefined) throw new ReplicaReadError('lost', `the replica ends at byte ${this.position}`);
       pieces.push(piece);

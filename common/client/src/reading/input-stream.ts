@@ -138,7 +138,7 @@ export class DfsInputStream {
   }
 
   private async *storedRange(from: number, end: number): AsyncGenerator<Uint8Array, void> {
-    for (let at = from; at < end; ) {
+    for (let at = from; at < end;) {
       const block = await this.blocks.at(at);
       if (block === undefined) throw this.missing(at, undefined);
       const to = Math.min(end, block.offset + block.lengthBytes);
@@ -156,7 +156,7 @@ export class DfsInputStream {
   private async *stripedRange(block: FileBlock, from: number, to: number): AsyncGenerator<Uint8Array, void> {
     const { namenodes, localReplicas, readAheadBytes = READ_AHEAD_BYTES } = this.options;
     const attempts = new Attempts();
-    for (let current = block, at = from; at < to; ) {
+    for (let current = block, at = from; at < to;) {
       const corrupt: LocatedBlockProto[] = [];
       let hasOldToken = false;
       const span = this.options.tracer?.active?.child('read block group', SpanKind.CLIENT);

@@ -11,8 +11,7 @@ import type { ClientSettings } from '../settings/index.js';
  * empty.
  */
 export type LastBlockLength =
-  | { readonly kind: 'known'; readonly lengthBytes: number }
-  | { readonly kind: 'unknown'; readonly reason: string };
+  { readonly kind: 'known'; readonly lengthBytes: number } | { readonly kind: 'unknown'; readonly reason: string };
 
 /** The response of one datanode. `none` means that it has no replica, which alone is not conclusive. */
 type ReplicaLength = LastBlockLength | { readonly kind: 'none' };

@@ -130,7 +130,7 @@ async function recoverLeases({ files, clock }: NamenodeConnector, statuses: read
 
 async function corruptFiles({ namenodes }: NamenodeConnector, path: string): Promise<Set<string>> {
   const found = new Set<string>();
-  for (let cookie: string | undefined; ; ) {
+  for (let cookie: string | undefined; ;) {
     const { corrupt } = await namenodes.call('listCorruptFileBlocks', { path, cookie });
     if (corrupt.files.length === 0) return found;
     for (const file of corrupt.files) found.add(file);

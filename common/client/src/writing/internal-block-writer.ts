@@ -52,7 +52,7 @@ export class InternalBlockWriter implements PipelineEvents {
   async write(cell: Uint8Array): Promise<void> {
     if (cell.length > 0 && this.block.sentBytes === 0) await this.connect(Stage.PIPELINE_SETUP_CREATE, 0);
     const { shape, memory, maxInFlight } = this.packets;
-    for (let at = 0; at < cell.length && this.isWriting; ) {
+    for (let at = 0; at < cell.length && this.isWriting;) {
       const packet = new OutgoingPacket(
         memory.take(),
         shape,

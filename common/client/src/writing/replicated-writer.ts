@@ -39,7 +39,7 @@ export class ReplicatedWriter implements BlockWriter {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.isBlockFull) await this.endBlock();
       this.current ??= this.nextPacket();
       const taken = this.current.fill(bytes, at);

@@ -45,7 +45,7 @@ export class StripedWriter implements BlockWriter {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const piece = bytes.subarray(at, at + this.stripe.length - this.filledBytes);
       this.stripe.set(piece, this.filledBytes);
       this.filledBytes += piece.length;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   aclFromModeAndEntries,
   aclFromProto,
@@ -20,8 +20,8 @@ const entry = fc.record(
   { noNullPrototype: true },
 );
 
-test('ACL entries are unchanged after writing and reading them, as text and as messages', () => {
-  fc.assert(
+test('ACL entries are unchanged after writing and reading them, as text and as messages', async () => {
+  await fc.assert(
     fc.property(fc.array(entry), (entries) => {
       assert.deepEqual(parseAclSpec(entries.map(formatAclEntry).join(','), true), entries);
       assert.deepEqual(aclFromProto(aclToProto(entries)), entries);
@@ -49,8 +49,8 @@ test('when there are entries for named users, the group bits of the mode are the
   assert.equal(text('user:ann:rwx,group::r--'), 'user::rwx,user:ann:rwx,group::r--,mask::r-x,other::--x');
 });
 
-test('values and names of extended attributes are unchanged after writing and reading them', () => {
-  fc.assert(
+test('values and names of extended attributes are unchanged after writing and reading them', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 20 }), (bytes) => {
       for (const encoding of ['HEX', 'BASE64'] as const) {
         assert.deepEqual(

@@ -10,13 +10,7 @@
  * - `handler`: the handler authenticates the caller itself, because it has its own error format.
  */
 export type RouteAccessLevel =
-  | 'anybody'
-  | 'user'
-  | 'status'
-  | 'instrumentation'
-  | 'metrics'
-  | 'administrator'
-  | 'handler';
+  'anybody' | 'user' | 'status' | 'instrumentation' | 'metrics' | 'administrator' | 'handler';
 
 /** The routes with each kind of access, separated by white space. */
 export type RoutesByAccessLevel = Readonly<Partial<Record<RouteAccessLevel, string>>>;

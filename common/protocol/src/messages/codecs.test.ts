@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteReader, ByteWriter, type Codec, MalformedBytes } from '@rfs/base/bytes';
 import { idToText } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { loadProtoSchema } from '../fuzzing/schema.js';
 import * as messages from './index.js';
@@ -142,11 +142,11 @@ function plain(value: unknown): unknown {
 
 const types = typesOf(loadProtoSchema());
 
-test('every message has the same bytes as from protobufjs, and is unchanged when read back', () => {
+test('every message has the same bytes as from protobufjs, and is unchanged when read back', async () => {
   assert.ok(types.length > 400);
   for (const type of types) {
     const codec = codecOf(type);
-    fc.assert(
+    await fc.assert(
       fc.property(message(type, 0), ({ ours, theirs }) => {
         const bytes = encode(codec, ours);
         const expected = Buffer.from(type.encode(theirs as Record<string, unknown>).finish());
@@ -159,10 +159,10 @@ test('every message has the same bytes as from protobufjs, and is unchanged when
   }
 });
 
-test('damaged bytes are decoded as another message or throw MalformedBytes, and nothing else', () => {
+test('damaged bytes are decoded as another message or throw MalformedBytes, and nothing else', async () => {
   for (const type of types) {
     const codec = codecOf(type);
-    fc.assert(
+    await fc.assert(
       fc.property(message(type, 1), fc.nat(), fc.nat(255), fc.nat(), ({ ours }, where, value, cut) => {
         const bytes = encode(codec, ours);
         if (bytes.length === 0) return;

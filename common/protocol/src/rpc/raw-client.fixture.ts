@@ -86,7 +86,7 @@ export class RawRpcClient {
 
   constructor(server: { readonly port: number }) {
     this.socket = net.connect(server.port, '127.0.0.1');
-    this.socket.on('data', (chunk) => {
+    this.socket.on('data', (chunk: Buffer) => {
       const joined = Buffer.alloc(this.received.length + chunk.length);
       this.received.copy(joined);
       chunk.copy(joined, this.received.length);

@@ -56,7 +56,7 @@ export class SaslWrappedStream implements StreamProtection {
 
   open(received: Uint8Array): Buffer {
     const plain: Buffer[] = [];
-    for (let at = 0; at < received.length; ) {
+    for (let at = 0; at < received.length;) {
       const chunk = received.subarray(at, at + this.item.length - this.filled);
       this.item.set(chunk, this.filled);
       this.filled += chunk.length;

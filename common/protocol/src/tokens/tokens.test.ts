@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   decodeDelegationTokenIdentifier,
   describeDelegationToken,
@@ -14,11 +14,11 @@ import { tokenFromUrlString, tokenUrlString } from './token.js';
 
 const none = new Uint8Array(0);
 
-test('a token is unchanged after writing it as text and reading it', () => {
+test('a token is unchanged after writing it as text and reading it', async () => {
   const bytes = fc.uint8Array({ maxLength: 70_000 });
   const fields = { identifier: bytes, password: bytes, kind: fc.string(), service: fc.string() };
   const made = fc.record(fields, { noNullPrototype: true });
-  fc.assert(
+  await fc.assert(
     fc.property(made, (token) => {
       assert.deepEqual(tokenFromUrlString(tokenUrlString(token)), token);
     }),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ByteReader, ByteWriter, MalformedBytes } from '@rfs/base/bytes';
 import { seededRandom } from '@rfs/base/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   BlockOpResponseProto,
   decodePacketHeaderProto,
@@ -74,8 +74,8 @@ function assertPacket(packet: Packet, expected: Sent): void {
   assert.equal(packet.sync, expected.sync);
 }
 
-test('a packet begins as in Hadoop: lengths, then PacketHeaderProto as from the generated codec', () => {
-  fc.assert(
+test('a packet begins as in Hadoop: lengths, then PacketHeaderProto as from the generated codec', async () => {
+  await fc.assert(
     fc.property(sent, (packet) => {
       const head = Buffer.alloc(MAX_PACKET_HEAD_BYTES + 3);
       const { seqno, offset, checksums, data, last, sync } = packet;
@@ -91,8 +91,8 @@ test('a packet begins as in Hadoop: lengths, then PacketHeaderProto as from the 
   );
 });
 
-test('ops, messages and packets are read as they were written, however the stream is split', () => {
-  fc.assert(
+test('ops, messages and packets are read as they were written, however the stream is split', async () => {
+  await fc.assert(
     fc.property(fc.array(sent, { maxLength: 6 }), fc.nat(), (packets, seed) => {
       const writer = new ByteWriter();
       writeDataTransferOp(writer, Op.READ_BLOCK, OpReadBlockProto, READ);

@@ -76,7 +76,7 @@ export async function writeCompressed(
   head.set(encodeHeader(lengthBytes));
   const piece = Buffer.allocUnsafeSlow(FRAMES_PER_PIECE * (CRC_BYTES + COMPRESSION_FRAME_BYTES));
   let end = head.length;
-  for (let frame = 0; frame < frames && end <= maxBytes; ) {
+  for (let frame = 0; frame < frames && end <= maxBytes;) {
     const position = frame * COMPRESSION_FRAME_BYTES;
     const content = await read(position, Math.min(FRAMES_PER_PIECE * COMPRESSION_FRAME_BYTES, lengthBytes - position));
     let used = 0;

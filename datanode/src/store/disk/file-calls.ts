@@ -59,8 +59,8 @@ export const nodeFileCalls: FileCalls = {
   },
   fileId: (path) => fsp.stat(path, { bigint: true }).then(({ dev, ino }) => `${dev}:${ino}`),
   async space(directory) {
-    const { blocks, bfree, bavail, bsize } = await fsp.statfs(directory);
-    return { totalBytes: blocks * bsize, freeBytes: bfree * bsize, availableBytes: bavail * bsize };
+    const { blocks, bfree, bavail, frsize } = await fsp.statfs(directory);
+    return { totalBytes: blocks * frsize, freeBytes: bfree * frsize, availableBytes: bavail * frsize };
   },
   replace,
   lock: lockDirectory,

@@ -12,8 +12,7 @@ import { type JobThrottle, waitForJobThrottle } from './job-throttle.js';
 const SLICE_BYTES = 1024 * 1024;
 
 export type ReplicaVerifyResult =
-  | { readonly kind: 'good'; readonly digest: Uint8Array }
-  | { readonly kind: 'damaged'; readonly detail: string };
+  { readonly kind: 'good'; readonly digest: Uint8Array } | { readonly kind: 'damaged'; readonly detail: string };
 
 /** The data of a replica on disk does not match its checksums. */
 export class CorruptReplica extends Error {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { checksumsOf } from '../content/chunk-checksums.js';
 import { ChecksumType, encodeMetaHeader } from '../disk/meta-header.js';
 import { WriteBuffer } from './write-buffer.js';
@@ -10,7 +10,7 @@ const FORMAT = { type: ChecksumType.CRC32C, bytesPerChecksum: CHUNK };
 const CONTENT = Buffer.from(Array.from({ length: 2000 }, (_, at) => (at * 7) % 251));
 const step = fc.record({ adds: fc.integer({ min: 1, max: 40 }), takes: fc.constantFrom('nothing', 'chunks', 'all') });
 
-test('after each write, the checksums on disk are those of the data on disk', () => {
+test('after each write, the checksums on disk are those of the data on disk', async () => {
   const check = (steps: { adds: number; takes: string }[]): void => {
     const buffer = new WriteBuffer(FORMAT, 0);
     buffer.addHeader();
@@ -30,5 +30,5 @@ test('after each write, the checksums on disk are those of the data on disk', ()
       assert.equal(buffer.isEmpty, until === end);
     }
   };
-  fc.assert(fc.property(fc.array(step, { maxLength: 40 }), check));
+  await fc.assert(fc.property(fc.array(step, { maxLength: 40 }), check));
 });

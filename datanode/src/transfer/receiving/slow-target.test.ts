@@ -47,7 +47,7 @@ class HandSocket implements TransferSocket {
 
   /** Sends `bytes` to the datanode when it reads. */
   async give(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.paused) {
         await new Promise<void>((resolve) => {
           this.resumed = resolve;

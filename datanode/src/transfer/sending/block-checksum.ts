@@ -108,7 +108,7 @@ async function compositeCrcs(
   const crcs = Buffer.alloc(4 * Math.max(1, Math.ceil(lengthBytes / partBytes)));
   let doneBytes = 0;
   for await (const checksums of pieces) {
-    for (let at = 0; at < checksums.length && doneBytes < lengthBytes; ) {
+    for (let at = 0; at < checksums.length && doneBytes < lengthBytes;) {
       const leftBytes = Math.min(lengthBytes - doneBytes, partBytes - (doneBytes % partBytes));
       const whole = Math.min(Math.floor(leftBytes / bytesPerChecksum), (checksums.length - at) / 4);
       // Only the last chunk of all may be partial.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { blake3 } from '@rfs/base/checksum';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parquetMetadata, parquetReadObjects } from 'hyparquet';
 import { ArrowWriter } from './formats/arrow.js';
 import { type Column, DictionaryColumn, NumberColumn, TextColumn } from './formats/column.js';
@@ -76,7 +76,7 @@ const groups = fc.array(
 
 test('a Parquet file has the same rows when it is read, with types, statistics and metadata', async () => {
   await fc.assert(
-    fc.asyncProperty(groups, async (given) => {
+    fc.property(groups, async (given) => {
       const bytes = write(ParquetWriter, given);
       const file = bytes.buffer.slice(bytes.byteOffset, bytes.byteOffset + bytes.length) as ArrayBuffer;
       const metadata = parquetMetadata(file);
@@ -131,10 +131,10 @@ test('CSV keeps its columns when the first value is missing', () => {
   assert.equal(Buffer.from(writer.group()).toString(), 'quota,depth\n,12\n');
 });
 
-test('JSON lines have one object for each row, whatever needs an escape', () => {
+test('JSON lines have one object for each row, whatever needs an escape', async () => {
   const expected = (row: Row) => ({ ...row, modified: new Date(row.modified).toISOString() });
   const escapes = ['/a"b', '/a\\b', '/a\u001fb'].map((path) => ({ ...(ROWS[0] as Row), path, target: path }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(row, { maxLength: 4 }), (given) => {
       const all = [escapes, given];
       const lines = write(JsonLinesWriter, all).toString().trimEnd().split('\n');

@@ -28,6 +28,4 @@ export interface QueryProcessInput {
 
 /** What the query process writes to its standard output. */
 export type QueryProcessOutput =
-  | { readonly needs: readonly QueryInputTable[] }
-  | SqlResult
-  | { readonly error: string };
+  { readonly needs: readonly QueryInputTable[] } | SqlResult | { readonly error: string };

@@ -21,7 +21,7 @@ export function* storeRowsInRange(
   to: Uint8Array,
 ): Generator<{ key: Buffer; value: Buffer }, void> {
   const end = Buffer.from(to);
-  for (let next: Uint8Array | undefined = Buffer.from(from); next !== undefined; ) {
+  for (let next: Uint8Array | undefined = Buffer.from(from); next !== undefined;) {
     const page: { key: Buffer; value: Buffer }[] = [];
     const start = next;
     next = undefined;

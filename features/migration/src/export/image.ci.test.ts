@@ -43,7 +43,7 @@ import {
 } from '@rfs/protocol/messages';
 import { ClusterSecret } from '@rfs/protocol/rpc';
 import { encodeDelegationTokenIdentifier, tokenPassword } from '@rfs/protocol/tokens';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CachesHeader, ImageChildren, ImageKey, ImageToken, SecretsHeader } from '../apache/image/index.js';
 import { writeImage } from './image.js';
 import { decodeNextMessage, decodeRemainingMessages, LoadedImage } from './loaded-image.fixture.js';
@@ -100,10 +100,10 @@ function compare(
   for (const block of ids) blocks.add(block);
 }
 
-test('Apache finds in the image what rfs shows, in the present and in every snapshot', () => {
+test('Apache finds in the image what rfs shows, in the present and in every snapshot', async () => {
   const steps = fc.array(randomSnapshotTestStep, { minLength: 20, maxLength: 120, size: 'max' });
   let references = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.boolean(), fc.boolean(), randomOldCounters, (some, capture, retains, counters) => {
       const harness = harnessWithTwoSnapshots(counters);
       if (retains) harness.run('root', CommandKind.CONFIGURE, { ...harness.machine.limits, deleteRetentionMs: 1e9 });
@@ -125,7 +125,7 @@ test('Apache finds in the image what rfs shows, in the present and in every snap
       assert.ok([...blocks].every((id) => kept.has(id)));
       references += image.references.length;
     }),
-    { numRuns: 150, includeErrorInReport: true },
+    { numRuns: 150 },
   );
   assert.ok(references > 0);
 });

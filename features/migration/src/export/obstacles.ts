@@ -262,7 +262,7 @@ function filesInSnapshots(
 function ancestryOf(tree: InodeTree, histories: InodeSnapshotHistories, seen: InodeSnapshotSpan): Inode[] {
   const { snapshot } = seen;
   const inodes: Inode[] = [];
-  for (let at = seen; at.parent !== undefined; ) {
+  for (let at = seen; at.parent !== undefined;) {
     inodes.push(at.inode);
     at = histories.of(at.parent).find((each) => each.snapshot === snapshot) as InodeSnapshotSpan;
   }

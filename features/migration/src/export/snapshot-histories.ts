@@ -104,7 +104,7 @@ export class InodeSnapshotHistories {
     for (const { parent, name, row, all, from, to } of occurrences) {
       const inode = tree.decodeDetached(name, row);
       const isSingly = isInterleaved || inode.kind === InodeKind.DIRECTORY;
-      for (let at = from; at <= to; ) {
+      for (let at = from; at <= to;) {
         const since = all[at] as Snapshot;
         const nextChange =
           changes[binarySearchFirst(changes, (number) => number >= since.number)] ?? Number.POSITIVE_INFINITY;
@@ -149,7 +149,7 @@ export class InodeSnapshotHistories {
   }
 
   private markPathTo(inode: number): void {
-    for (let id = inode; this.marked.get([id]) === undefined; ) {
+    for (let id = inode; this.marked.get([id]) === undefined;) {
       this.marked.put([id], true);
       const place = this.tree.entryOf(id);
       if (place === undefined) return;
@@ -179,7 +179,7 @@ export class InodeSnapshotHistories {
     const key = Uint8Array.from(tree.keys.entry(parent, name));
     // The row of a directory changes with its totals. Its entries are examined once for all of these versions.
     const directories: (Range & { readonly id: number })[] = [];
-    for (let at = from; at <= to; ) {
+    for (let at = from; at <= to;) {
       const version = oldestRowVersion(tree.store, key, (all[at] as Snapshot).number);
       const row = version === undefined ? copyOf(tree.store.get(key)) : version.value;
       const end =

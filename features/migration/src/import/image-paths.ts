@@ -14,7 +14,7 @@ interface Entry {
 export function entriesUpToRoot(tree: ImageTree, id: number): Entry[] {
   const entries: Entry[] = [];
   const seen = new Set<number>();
-  for (let at = id; at !== ROOT_INODE_ID && !seen.has(at); ) {
+  for (let at = id; at !== ROOT_INODE_ID && !seen.has(at);) {
     seen.add(at);
     const position = tree.positionOf(at);
     const placed = tree.placements.get(at)?.reduce((a, b) => (a.upTo > b.upTo ? a : b));

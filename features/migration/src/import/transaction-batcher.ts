@@ -23,7 +23,7 @@ export class ImportTransactionBatcher {
    * @param report receives the number of steps after each transaction
    */
   async run(work: Iterator<unknown>, report: (steps: number) => void = () => undefined): Promise<void> {
-    for (let steps = 0, isDone = false; !isDone; ) {
+    for (let steps = 0, isDone = false; !isDone;) {
       const [maxSteps, maxBytes] = [steps + SLICE_STEPS, this.store.backlogBytes + SLICE_BYTES];
       this.loader.transaction(() => {
         for (; !isDone && steps < maxSteps && this.store.backlogBytes < maxBytes; steps++)

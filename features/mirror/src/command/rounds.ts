@@ -22,7 +22,7 @@ export async function runRounds(
   let failedRounds = 0;
   const closeMetrics = args.metrics && (await serveMetrics(args.metrics, mirror, () => failedRounds));
   try {
-    for (let { isFull } = args; !stop.aborted; ) {
+    for (let { isFull } = args; !stop.aborted;) {
       const nextMs = clock.monotonicMs() + args.intervalMs;
       try {
         printLine(await roundWithProgress(mirror, isFull, environment));

@@ -52,7 +52,7 @@ export class RandomTreeMutator {
   }
 
   async make(count: number): Promise<void> {
-    for (let made = 0; made < count; ) if (await this.tryOne()) made++;
+    for (let made = 0; made < count;) if (await this.tryOne()) made++;
   }
 
   async closeFile(): Promise<void> {

@@ -97,7 +97,7 @@ export function defineEngineConformanceTests(name: string, newStore: TestStoreFa
       true,
     );
     const found: (string | undefined)[][] = [];
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const from = bytes(`${found.at(-1)?.[0] ?? ''}\0`);
       const [page] = shown(await engine.read({ keys: [], ranges: [{ ...ALL, from, maxRows: 1e6 }] })).ranges;
       for (const row of page!.rows) found.push(row);

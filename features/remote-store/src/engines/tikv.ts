@@ -47,7 +47,7 @@ export class TikvEngine implements RemoteStoreEngine {
     const snapshot = await this.client.snapshot();
     const scan = async (range: KeyRangeRequest) => {
       const rows: Row[] = [];
-      for (let { from, to } = range; ; ) {
+      for (let { from, to } = range; ;) {
         const limit = Math.min(ROWS_PER_SCAN, pageFetchLimit(range) - rows.length);
         const pairs = await snapshot.scan({ start: this.keyOf(from), end: this.keyOf(to) }, limit, range.reverse);
         for (const { key, value } of pairs)

@@ -96,7 +96,7 @@ export class RegionRouter {
     deadline: Deadline,
   ): Promise<void> {
     await forEachConcurrently(await this.divide(items, deadline), MAX_CONCURRENT_BATCHES, async (whole) => {
-      for (let attempt = 0, batch = whole; batch.length > 0; ) {
+      for (let attempt = 0, batch = whole; batch.length > 0;) {
         const buildFor = (region: KeyRange) => build(batch.filter(({ key }) => rangeContainsKey(region, key)));
         const [response, region] = await this.call(name, { at: batch[0]!.key }, buildFor, deadline);
         const isDone = await accept(response);
@@ -151,7 +151,7 @@ export class RegionRouter {
   /** The number of cached regions whose start key is early enough to contain `place`. */
   private countStartedAt(place: Place): number {
     let low = 0;
-    for (let high = this.cached.length; low < high; ) {
+    for (let high = this.cached.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (startsInTime(this.cached[middle]!, place)) low = middle + 1;
       else high = middle;

@@ -49,7 +49,7 @@ export class TikvSnapshot {
     const { context, timestamp: version, deadline } = this;
     const found: KeyValuePair[] = [];
     let rest = range;
-    for (let attempt = 0; found.length < limit && isKeyBeforeRangeEnd(rest.start, rest.end); ) {
+    for (let attempt = 0; found.length < limit && isKeyBeforeRangeEnd(rest.start, rest.end);) {
       const build = (region: KeyRange) => {
         const { start, end } = intersectKeyRanges(rest, region);
         const [start_key, end_key] = reverse ? [end, start] : [start, end];

@@ -214,7 +214,7 @@ export class ExpirationPass {
 
   /** The entries of a directory, as long as the pass is wanted. */
   private async *entriesOf(src: string, user?: string): AsyncGenerator<RfsEntryProto, void> {
-    for (let from = '', hasMore = true; hasMore && this.job.isWanted(); ) {
+    for (let from = '', hasMore = true; hasMore && this.job.isWanted();) {
       // Reads complete synchronously, so this yields to the calls of clients.
       await new Promise<void>((resolve) => this.deps.defer(resolve));
       const range = { query: { xattrNames: [] }, prefix: '', from, limit: PAGE_ENTRIES };

@@ -37,7 +37,7 @@ export async function rejectInsideUnsupportedTable(
   directory: string,
 ): Promise<void> {
   // In `/.snapshot` and `/.reserved`, HDFS refuses other names than its own.
-  for (let at = directory; at !== '/' && !at.startsWith('/.reserved/.inodes'); ) {
+  for (let at = directory; at !== '/' && !at.startsWith('/.reserved/.inodes');) {
     at = posix.dirname(at);
     if (at === '/.reserved' || at.endsWith('/.snapshot')) continue;
     const names = [...BY_NAME.keys(), ...METADATA_DIRECTORIES];

@@ -204,7 +204,7 @@ export class SpoolFile {
 }
 
 async function writeAll(handle: FileHandle, offset: number, bytes: Uint8Array): Promise<void> {
-  for (let at = 0; at < bytes.length; )
+  for (let at = 0; at < bytes.length;)
     at += (await handle.write(bytes, at, bytes.length - at, offset + at)).bytesWritten;
 }
 

@@ -138,7 +138,7 @@ test('sequential and random reads that overlap in time get the right bytes', asy
   await writer.close();
   const reader = await open('f', O_RDONLY);
   const reads: Promise<void>[] = [];
-  for (let end = 0; reads.length < 60; ) {
+  for (let end = 0; reads.length < 60;) {
     const offset = random.below(8) === 0 ? random.below(data.length) : end;
     const size = random.below(200_000);
     end = offset + size;

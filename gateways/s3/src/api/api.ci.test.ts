@@ -218,7 +218,7 @@ test('listings agree with a sorted list of the keys, for any prefix, delimiter a
     };
     const expected = [...new Set(keys.filter((key) => key.startsWith(prefix)).map(rolledUp))];
     const found: string[] = [];
-    for (let next: string | undefined = marker; next !== undefined; ) {
+    for (let next: string | undefined = marker; next !== undefined;) {
       const query: Record<string, string> = { prefix, delimiter, marker: next, 'max-keys': pick(['1', '7', '1000']) };
       const page = await other.ok('GET', '/listed', { query });
       found.push(...[...page.all('Key'), ...page.all('Prefix').slice(1)].sort(compareUtf8));

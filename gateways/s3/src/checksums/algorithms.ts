@@ -20,16 +20,7 @@ interface AlgorithmRow {
 }
 
 export type ChecksumAlgorithm =
-  | 'CRC32'
-  | 'CRC32C'
-  | 'CRC64NVME'
-  | 'MD5'
-  | 'SHA1'
-  | 'SHA256'
-  | 'SHA512'
-  | 'XXHASH3'
-  | 'XXHASH64'
-  | 'XXHASH128';
+  'CRC32' | 'CRC32C' | 'CRC64NVME' | 'MD5' | 'SHA1' | 'SHA256' | 'SHA512' | 'XXHASH3' | 'XXHASH64' | 'XXHASH128';
 
 /** The algorithms of `x-amz-checksum-*`. */
 export const CHECKSUM_ALGORITHMS: Readonly<Record<ChecksumAlgorithm, AlgorithmRow>> = {

@@ -29,7 +29,7 @@ export class ChunkedDecoder {
 
   /** Decodes the next bytes of the body, and yields the data in them. */
   *push(bytes: Buffer): Generator<Buffer, void> {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.state === 'data') {
         const data = bytes.subarray(at, at + this.leftBytes);
         at += data.length;

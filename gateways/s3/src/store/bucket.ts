@@ -100,7 +100,7 @@ export function successorKey(key: string): string {
 
 /** See `Bucket.children`. */
 export async function* listChildEntries(client: DfsClient, path: string, prefix: string, xattrNames: S3XAttrName[]) {
-  for (let from = ''; ; ) {
+  for (let from = ''; ;) {
     const page = await client.entries.page(path, { query: { xattrNames }, prefix, from, limit: PAGE_ENTRIES });
     if (page === undefined) return;
     yield* page.entries;

@@ -105,7 +105,7 @@ class KeyWalk {
 
   private async walk(directoryKey: string, prefix: string): Promise<void> {
     const { bucket, query } = this;
-    for (let from = ''; this.wantsKeysBelow(directoryKey); ) {
+    for (let from = ''; this.wantsKeysBelow(directoryKey);) {
       const rest = this.bound.startsWith(directoryKey) ? this.bound.slice(directoryKey.length) : '';
       const skipTo = rest.slice(0, rest.indexOf('/') + 1 || rest.length);
       if (compareUtf8(skipTo, from) > 0) from = skipTo;

@@ -137,7 +137,7 @@ export class TrashEmptier {
 
   /** The paths of the encryption zones. Each has its own trash, because files cannot be moved out of it. */
   private async *encryptionZones(): AsyncGenerator<string> {
-    for (let id = 0, hasMore = true; hasMore; ) {
+    for (let id = 0, hasMore = true; hasMore;) {
       const page = await this.request('listEncryptionZones', { id });
       if (isFailure(page)) {
         this.deps.log.warn('the encryption zones cannot be listed for their trash', { reason: page.message });
@@ -205,7 +205,7 @@ export class TrashEmptier {
 
   /** The names in a directory, page by page. No names when the directory does not exist. */
   private async *namesIn(directory: string): AsyncGenerator<string> {
-    for (let startAfter: Uint8Array = new Uint8Array(0), left = 1; left > 0; ) {
+    for (let startAfter: Uint8Array = new Uint8Array(0), left = 1; left > 0;) {
       const page = await this.request('getListing', { src: directory, startAfter, needLocation: false });
       if (isFailure(page)) {
         this.deps.log.warn('a trash directory cannot be listed', { directory, reason: page.message });

@@ -33,7 +33,7 @@ test('the corrupt file listing pages through all nameservices with a single nume
     page: { files: slot < 2 ? [`${nameservice}.${slot}`] : [], cookie: String(slot + 1) },
   });
   const found: string[] = [];
-  for (let cookie = '0'; ; ) {
+  for (let cookie = '0'; ;) {
     const result = await endOf(`listcorruptfileblocks&startblockafter=${cookie}`, onePerPage);
     assert.equal(result.kind, 'corrupt');
     if (result.page.files.length === 0) break;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BlockState } from '../types.js';
 import { BlockMap } from './block-map.js';
 import { MAX_IDS_PER_LOOKUP } from './id-index.js';
@@ -22,8 +22,8 @@ const operation: fc.Arbitrary<Operation> = fc.oneof(
   fc.record({ kind: fc.constant('drop' as const), id, storage }),
 );
 
-test('the block map behaves like a Map of Maps under any sequence of changes', () => {
-  fc.assert(
+test('the block map behaves like a Map of Maps under any sequence of changes', async () => {
+  await fc.assert(
     fc.property(fc.array(operation, { maxLength: 300 }), (operations) => {
       const map = new BlockMap();
       const model = new Map<number, Map<number, number>>();

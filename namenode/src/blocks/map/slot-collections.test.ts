@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BlockSlotSet } from './slot-collections.js';
 
-test('a slot set has the same members as a plain Set, and iterates over them cyclically', () => {
+test('a slot set has the same members as a plain Set, and iterates over them cyclically', async () => {
   const slots = fc.nat(200);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(slots, fc.boolean())), fc.integer({ min: -1, max: 500 }), (changes, from) => {
       const [set, model] = [new BlockSlotSet(), new Set<number>()];
       for (const [slot, isMember] of changes) {

@@ -130,7 +130,7 @@ test('consecutive batches contain each group once, in order', () => {
   for (const group of groups)
     map.insert(blockGroupId((group * 37) % 101), 1 as InodeId, TEST_GENERATION_STAMP, 1, RS_3_2, BlockState.COMPLETE);
   const seen: number[] = [];
-  for (let next: number | undefined = Number.MAX_SAFE_INTEGER; next !== undefined; ) {
+  for (let next: number | undefined = Number.MAX_SAFE_INTEGER; next !== undefined;) {
     const batch: ParityScanBatch = new ParityScanBatch(map, next, 7);
     while (!batch.isSelected) batch.select(9);
     seen.unshift(...batch.groups);

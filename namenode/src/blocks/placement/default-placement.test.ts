@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { HOT_STORAGE_POLICY } from '../../namespace/index.js';
 import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid } from '../cluster.fixture.js';
 import type { Datanode, DatanodeStorageInfo } from '../datanodes/datanode.js';
@@ -36,8 +36,8 @@ function rack(storage: DatanodeStorageInfo | undefined): string | undefined {
   return storage?.datanode.rack.path;
 }
 
-test('places on distinct datanodes, the writer first, over two racks, the third on the same rack as the second', () => {
-  fc.assert(
+test('places on distinct datanodes, the writer first, over two racks, the third on the same rack as the second', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 6, max: 40 }), fc.integer({ min: 2, max: 5 }), fc.integer(), (nodes, racks, seed) => {
       fc.pre(nodes >= 3 * racks);
       const cluster = new BlockManagerHarness({}, seed).start(nodes, racks);
@@ -52,8 +52,8 @@ test('places on distinct datanodes, the writer first, over two racks, the third 
   );
 });
 
-test('keeps the rack limit and never repeats a datanode for any number of replicas', () => {
-  fc.assert(
+test('keeps the rack limit and never repeats a datanode for any number of replicas', async () => {
+  await fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 20 }),
       fc.integer({ min: 1, max: 4 }),
@@ -171,9 +171,9 @@ test('uses silent datanodes when the others are too few', () => {
   assert.equal(cluster.blocks.chooseTargets(request(cluster, -1), cluster.nowMs).length, 3);
 });
 
-test('the average load is that of the datanodes that accept transfers, whatever has happened to them', () => {
+test('the average load is that of the datanodes that accept transfers, whatever has happened to them', async () => {
   const kinds = fc.constantFrom('beat', 'stop', 'register', 'die', 'NORMAL', 'DECOMMISSIONED', 'IN_MAINTENANCE');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(kinds, fc.nat(3), fc.nat(100)), { size: 'medium' }), (steps) => {
       const cluster = new BlockManagerHarness().start(4, 2);
       const { datanodes, topology } = cluster.blocks;

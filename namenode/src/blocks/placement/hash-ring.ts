@@ -123,7 +123,7 @@ export class ConsistentHashRing {
   private distance(key: number, datanode: Datanode): number {
     const positions = this.positions(datanode);
     let low = 0;
-    for (let high = VIRTUAL_NODES; low < high; ) {
+    for (let high = VIRTUAL_NODES; low < high;) {
       const middle = (low + high) >>> 1;
       if ((positions[middle] as number) < key) low = middle + 1;
       else high = middle;

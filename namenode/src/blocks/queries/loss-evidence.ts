@@ -21,12 +21,7 @@ import { findNewerStampReplicas } from './newer-replicas.js';
  * - `unavailable`: the datanode does not respond, or the disk has failed or is no longer listed.
  */
 export type StorageReportState =
-  | 'reported'
-  | 'unreported'
-  | 'unverified'
-  | 'incomplete'
-  | 'maintenance'
-  | 'unavailable';
+  'reported' | 'unreported' | 'unverified' | 'incomplete' | 'maintenance' | 'unavailable';
 
 interface Deps {
   readonly config: BlockManagerConfig;

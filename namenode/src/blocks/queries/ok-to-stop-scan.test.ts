@@ -8,7 +8,7 @@ import { ReplicaState } from '../types.js';
 function endangered({ blocks }: BlockManagerHarness, ...stopping: readonly number[]): number {
   const datanodes = new Set(stopping.map((i) => blocks.datanodes.get(testDatanodeUuid(i)) as Datanode));
   let count = 0;
-  for (let slot = 0; slot >= 0; ) slot = blocks.scanAtRisk(datanodes, slot, 1, () => count++);
+  for (let slot = 0; slot >= 0;) slot = blocks.scanAtRisk(datanodes, slot, 1, () => count++);
   return count;
 }
 

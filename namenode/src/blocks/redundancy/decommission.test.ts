@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp, InodeId } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BlockManagerHarness, testDatanodeIndexOf, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import type { Datanode } from '../index.js';
 
@@ -283,8 +283,8 @@ const action = fc.record({
 });
 type Action = typeof action extends fc.Arbitrary<infer T> ? T : never;
 
-test('whatever happens during it, when decommissioning ends, all blocks have enough replicas elsewhere', () => {
-  fc.assert(
+test('whatever happens during it, when decommissioning ends, all blocks have enough replicas elsewhere', async () => {
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 80 }), fc.integer(), (actions, seed) => {
       const cluster = new BlockManagerHarness({ decommissionIntervalMs: 1000 }, seed).start(DATANODES, 2).lead();
       const written = new Map<number, number>();

@@ -69,7 +69,7 @@ export class LostStorageSweeper {
       left -= 0.25;
       if (!map.inUse(slot)) continue;
       let owner: Datanode | undefined;
-      for (let ref = map.first(slot); ref >= 0; ) {
+      for (let ref = map.first(slot); ref >= 0;) {
         if (this.lost[map.storageAt(slot, ref)] === 0) {
           ref = map.next(slot, ref);
           continue;

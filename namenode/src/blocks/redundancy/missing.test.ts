@@ -7,7 +7,7 @@ import { DEFAULT_BLOCK_MANAGER_CONFIG, heartbeatExpiryMs } from '../config.js';
 /** The owners that are found in pages of `count` places, page by page. */
 function pages(cluster: BlockManagerHarness, count: number, most = Number.POSITIVE_INFINITY): number[] {
   const reported: number[] = [];
-  for (let place = 0; place >= 0; ) {
+  for (let place = 0; place >= 0;) {
     let left = most;
     place = cluster.blocks.scanMissing(place, count, (owner) => {
       reported.push(owner);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GenerationStamp } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   BlockManagerHarness,
   encodeTestBlockReport,
@@ -28,10 +28,10 @@ function entriesOf(report: FullBlockReport): object[] {
   return found;
 }
 
-test('newer incremental reports override the entries of a full report, however its processing is sliced', () => {
+test('newer incremental reports override the entries of a full report, however its processing is sliced', async () => {
   const ids = fc.uniqueArray(fc.integer({ min: 1, max: 30 }));
   const events = fc.array(fc.record({ at: fc.nat(60), id: fc.integer({ min: 1, max: 30 }), received: fc.boolean() }));
-  fc.assert(
+  await fc.assert(
     fc.property(ids, ids, events, fc.integer({ min: 1, max: 9 }), (before, reported, changes, slice) => {
       const cluster = new BlockManagerHarness().start(1).lead();
       for (let id = 1; id <= 30; id++) cluster.restore(id, 1);
@@ -60,10 +60,10 @@ test('newer incremental reports override the entries of a full report, however i
   );
 });
 
-test('after a restart, the first full reports produce correct counters, however their processing is sliced', () => {
+test('after a restart, the first full reports produce correct counters, however their processing is sliced', async () => {
   const blocks = 12;
   const sources = fc.array(fc.subarray([0, 1, 2, 3]), { minLength: blocks, maxLength: blocks });
-  fc.assert(
+  await fc.assert(
     fc.property(sources, fc.integer({ min: 1, max: 9 }), fc.constantFrom(0, 0.5, 1), (places, slice, threshold) => {
       const cluster = new BlockManagerHarness({ safeModeThreshold: threshold, replicationWorkMultiplier: 0 }).start(4);
       for (let id = 1; id <= blocks; id++) cluster.restore(id);
@@ -103,14 +103,14 @@ test('a second report of a storage waits for the first and corrects it', () => {
   );
 });
 
-test('reads entries across buffers cut at any byte, and negative ids', () => {
+test('reads entries across buffers cut at any byte, and negative ids', async () => {
   const entry = fc.record({
     id: fc.oneof(fc.maxSafeNat(), fc.integer({ min: -1_000_000, max: -1 })),
     stamp: fc.integer({ min: 1000, max: 2 ** 40 }),
     lengthBytes: fc.integer({ min: 0, max: 2 ** 40 }),
     state: fc.constantFrom(ReplicaState.FINALIZED, ReplicaState.RBW, ReplicaState.RWR),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(entry), fc.integer({ min: 1, max: 64 }), (entries, chunkBytes) => {
       assert.deepEqual(
         entriesOf(encode(entries, chunkBytes)),

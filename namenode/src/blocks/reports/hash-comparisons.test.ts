@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BlockId, GenerationStamp } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { TestBlockGroup } from '../block-group.fixture.js';
 import { BlockManagerHarness, type TestReplica, testDatanodeUuid, testStorageId } from '../cluster.fixture.js';
 import { ReplicaState } from '../types.js';
@@ -76,9 +76,9 @@ const KINDS = [
   'role',
 ] as const;
 
-test('block reports by bucket hashes have the same effect as complete replica lists', () => {
+test('block reports by bucket hashes have the same effect as complete replica lists', async () => {
   const step = fc.tuple(fc.constantFrom(...KINDS), fc.nat(2), fc.constantFrom(...IDS), fc.nat(5));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), (steps) => {
       assert.deepEqual(run(steps, true), run(steps, false));
     }),

@@ -71,7 +71,7 @@ function collect(
   const events: ChangeFeedEvent[] = [];
   let chars = 0;
   const endOfPages = machine.appliedIndex + 1;
-  for (let next = first; next < endOfPages; ) {
+  for (let next = first; next < endOfPages;) {
     const page = pages.read(next);
     if (page === undefined) break;
     for (const { event, json } of page.events) {

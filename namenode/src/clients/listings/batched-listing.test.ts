@@ -48,7 +48,7 @@ const list = listing(LIMIT);
 /** All pages, one after another. Each page is a list of "path index: names". */
 function pages(paths: string[], limit = LIMIT): string[][] {
   const all: string[][] = [];
-  for (let startAfter: Uint8Array = NO_BYTES; ; ) {
+  for (let startAfter: Uint8Array = NO_BYTES; ;) {
     const found = batchedListing({ paths, startAfter, needLocation: false }, MAX_PATHS, limit, listing(limit));
     assert.ok(!isFailure(found));
     all.push(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SimulatedDisk } from '@rfs/base/disk';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { HardState, LogEntry } from '../raft/index.js';
 import type { CommittedRange } from './index.js';
 import {
@@ -72,9 +72,9 @@ test('a result ends after 4 MiB', () => {
   assert.equal(readerOf(writes, [], 16 << 20)(1, 6, 1).entries.length, 4);
 });
 
-test('whatever is replaced and damaged, only committed entries are sent, and an intact journal sends all', () => {
+test('whatever is replaced and damaged, only committed entries are sent, and an intact journal sends all', async () => {
   const step = fc.record({ replaces: fc.option(fc.nat(3), { freq: 2 }), commits: fc.nat(2), damages: fc.nat(5) });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(step, { minLength: 1, maxLength: 14, size: 'max' }),
       fc.constantFrom(...SEGMENT_SIZES),

@@ -16,7 +16,7 @@ import { JournalSegmentContent } from './segment.js';
  * describe only the intact end of the file. Throws JournalCorruption if there is none.
  */
 export function scanIntactEnd(whole: JournalSegment, cutTail: boolean): JournalSegmentContent {
-  for (let segment = whole; ; ) {
+  for (let segment = whole; ;) {
     const content = new JournalSegmentContent(segment);
     const end = orJournalCorruption(() => content.scan(cutTail));
     if (!(end instanceof JournalCorruption)) {

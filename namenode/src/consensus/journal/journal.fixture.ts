@@ -58,7 +58,7 @@ export function testHardState(term: number, vote: number, commit: number): HardS
 /** The whole log as text, one `index.term:data` per entry. */
 export function formatJournalEntries(journal: Journal): string[] {
   const out: string[] = [];
-  for (let from = journal.firstIndex; from <= journal.lastIndex; ) {
+  for (let from = journal.firstIndex; from <= journal.lastIndex;) {
     const entries = journal.read(from, (journal.lastIndex + 1) as LogIndex, 100);
     for (const { index, term, data } of entries) out.push(`${index}.${term}:${Buffer.from(data).toString('latin1')}`);
     from = (from + entries.length) as LogIndex;

@@ -135,5 +135,5 @@ export function* scrubJournalSegment(segment: JournalSegment): Generator<void, v
   const length = segmentHeaderBytes(segment.header);
   if (page.compare(encodeSegmentHeader(segment.header), 0, length, 0, length) !== 0)
     throw new JournalCorruption(segment.path, 0, 'the header has changed');
-  for (const content = new JournalSegmentContent(segment); !content.readOn(SCRUB_STEP_BYTES); ) yield;
+  for (const content = new JournalSegmentContent(segment); !content.readOn(SCRUB_STEP_BYTES);) yield;
 }

@@ -108,7 +108,7 @@ class TestNode {
 
   /** Carries out all Readys. With `save`, also makes them durable at once. */
   run(save: boolean): void {
-    for (let moved = true; moved && this.alive; ) {
+    for (let moved = true; moved && this.alive;) {
       moved = false;
       while (this.core.hasReady()) {
         this.handle(this.core.ready());
@@ -149,7 +149,7 @@ class TestNode {
   }
 
   private apply(from: LogIndex, to: LogIndex): void {
-    for (let next = from; next <= to; ) {
+    for (let next = from; next <= to;) {
       for (const entry of this.core.entries(next, to, 1000, 10)) {
         assert.equal(entry.index, next);
         assert.ok(this.log.lastIndex >= entry.index, `${this.self} applied ${entry.index} before it was durable`);
@@ -221,7 +221,7 @@ export class TestRaftNetwork {
 
   /** Saves and delivers everything until no work is left. */
   settle(): void {
-    for (let moved = true; moved; ) {
+    for (let moved = true; moved;) {
       moved = false;
       for (const node of this.nodes.values()) {
         node.run(true);

@@ -103,7 +103,7 @@ export class SimulatedRaftGroup {
   }
 
   settle(): void {
-    for (let moved = true; moved; ) {
+    for (let moved = true; moved;) {
       moved = false;
       for (const [id, harness] of this.benches) {
         if (this.down.has(id)) continue;

@@ -152,7 +152,7 @@ class Pair {
   }
 
   run(): void {
-    for (let more = true; more; ) {
+    for (let more = true; more;) {
       more = this.sourceDisk.step();
       if (this.disk.step()) more = true;
     }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { VirtualClock } from '@rfs/base/system';
 import { CoalescedAction } from './coalesced-action.js';
 
-const turn = (): Promise<void> => new Promise(setImmediate);
+const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 test('the first caller triggers the action at once, and all callers within the next second share one run', async () => {
   const clock = new VirtualClock();

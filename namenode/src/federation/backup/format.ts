@@ -88,7 +88,7 @@ export class BackupDecoder {
   /** Consumes a chunk, and returns the pages that it completes. Their checksums are verified. */
   push(chunk: Uint8Array): BackupPage[] {
     const pages: BackupPage[] = [];
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       if (this.section === 'nothing more') throw this.damaged('unexpected data follows its end');
       const taken = chunk.subarray(at, at + this.bytes.length - this.filled);
       this.bytes.set(taken, this.filled);

@@ -58,6 +58,6 @@ export function visitBackupPageRows(page: Uint8Array, visit: (key: Uint8Array, v
     reader.skip(lengthBytes);
     return memory.copy(page, reader.offset - lengthBytes, reader.offset);
   };
-  for (const [key, value] = [new ScratchBuffer(), new ScratchBuffer()]; reader.remaining > 0; )
+  for (const [key, value] = [new ScratchBuffer(), new ScratchBuffer()]; reader.remaining > 0;)
     visit(next(key), next(value));
 }

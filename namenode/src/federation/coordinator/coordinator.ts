@@ -187,7 +187,7 @@ export class FederationCoordinator {
     const deadlineMs = clock.monotonicMs() + PUBLISH_MS;
     this.applied();
     for (const nameservice of groups.numbers) {
-      for (let result = yield* settleTask(groups.current(nameservice)); isFailure(result); ) {
+      for (let result = yield* settleTask(groups.current(nameservice)); isFailure(result);) {
         if (clock.monotonicMs() >= deadlineMs) {
           const text = `The change is stored, but is not yet in effect in ${groups.federation.nameOf(nameservice)}. ${result.message}`;
           throw refusalError('RetriableException', text);

@@ -124,7 +124,7 @@ export class SubtreeMigrator {
     const advance = (procedure: TwoPhaseProcedure): Task<void> => this.copyPage(procedure, moveId, copy, isWanted);
     progress.copy = copy;
     try {
-      for (let advancedMs = clock.monotonicMs(); isWanted(); ) {
+      for (let advancedMs = clock.monotonicMs(); isWanted();) {
         const result = yield* settleTask(procedures.run(advance, undefined, procedureId));
         progress.problem = isFailure(result) ? result : undefined;
         if (!isFailure(result)) advancedMs = clock.monotonicMs();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomOldCounters } from '../counters.fixture.js';
 import { type NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import {
@@ -86,8 +86,8 @@ const withoutMoves = fc.array(
 const anything = fc.array(randomSnapshotTestStep, { minLength: 20, maxLength: 80 });
 
 describe('quota usage of snapshot-only data', () => {
-  test('snapshot-only quota usage is known for every directory after every change', () => {
-    fc.assert(
+  test('snapshot-only quota usage is known for every directory after every change', async () => {
+    await fc.assert(
       fc.property(withoutMoves, randomOldCounters, (steps, counters) => {
         const harness = harnessWithTwoSnapshots(counters);
         for (const one of steps) {
@@ -100,8 +100,8 @@ describe('quota usage of snapshot-only data', () => {
     );
   });
 
-  test('snapshot-only quota usage is 0 when all snapshots are deleted, whatever was moved', () => {
-    fc.assert(
+  test('snapshot-only quota usage is 0 when all snapshots are deleted, whatever was moved', async () => {
+    await fc.assert(
       fc.property(anything, randomOldCounters, (steps, counters) => {
         const harness = harnessWithTwoSnapshots(counters);
         for (const one of steps) runSnapshotTestStep(harness, one);

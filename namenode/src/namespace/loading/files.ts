@@ -101,7 +101,7 @@ export function applyImportedTruncation(view: NamespaceBatchView, file: File, tr
   const { lengthBytes, recovered } = truncation;
   const edit = new FileBlockEditor(view, file);
   let last = blockFromEnd(view.tree, file, 1);
-  for (; last !== undefined && file.lengthBytes - last.lengthBytes >= lengthBytes; ) {
+  for (; last !== undefined && file.lengthBytes - last.lengthBytes >= lengthBytes;) {
     edit.removeLast(last);
     last = blockFromEnd(view.tree, file, 1);
   }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { MemoryStore, VerifiedStore } from '../../store/index.js';
 import { drawOldCounters } from '../counters.fixture.js';
 import { NamespaceHarness, throwDefect } from '../harness.fixture.js';
@@ -53,9 +53,9 @@ function checkHistory(seed: number): void {
 /** Declares tests with this many histories each. Their seeds follow from PROPERTY_SEED. */
 export function defineDeterminismTests(testCount: number, historyCount: number): void {
   for (let part = 1; part <= testCount; part++) {
-    test(`${historyCount} histories give the same state with any batches, caches, hash seeds and restarts (${part})`, () => {
+    test(`${historyCount} histories give the same state with any batches, caches, hash seeds and restarts (${part})`, async () => {
       const seeds = fc.noShrink(fc.noBias(fc.nat())).map((seed) => seed + part);
-      fc.assert(fc.property(seeds, checkHistory), { numRuns: historyCount });
+      await fc.assert(fc.property(seeds, checkHistory), { numRuns: historyCount });
     });
   }
 }

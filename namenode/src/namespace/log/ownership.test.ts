@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { ROOT_INODE_ID } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Intent } from '../../generated/mounts.js';
 import { NamespaceHarness, type TestUserName } from '../harness.fixture.js';
 import { CommandKind, type CommandMessage } from '../index.js';
@@ -53,12 +53,12 @@ function federationOf(self: string, frozen: readonly string[]): FederationState 
 
 const OWNERSHIPS = { frozen: federationOf('owner', ['/']), foreign: federationOf('third', []) };
 
-test('every command is refused, and changes no row, if its target is frozen or belongs to another nameservice', () => {
-  checkEveryKind(isCarriedOutOnlyByOwner);
+test('every command is refused, and changes no row, if its target is frozen or belongs to another nameservice', async () => {
+  await checkEveryKind(isCarriedOutOnlyByOwner);
 });
 
-test('in safe mode, no command that targets an inode changes any row', () => {
-  checkEveryKind((harness, _kind, name, run) => {
+test('in safe mode, no command that targets an inode changes any row', async () => {
+  await checkEveryKind((harness, _kind, name, run) => {
     const setSafeMode = (on: boolean): unknown => harness.run('root', CommandKind.SET_SAFE_MODE, { on });
     const wasOn = harness.machine.state.safeMode;
     setSafeMode(true);
@@ -76,7 +76,7 @@ function stateOf(harness: NamespaceHarness): string {
 }
 
 /** Gives `check` commands of each kind with a subject, until it says that one has had an effect. */
-function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
+async function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): Promise<void> {
   const kinds = Object.entries(CommandKind).filter(([name]) => !WITHOUT_SUBJECT.some((other) => other === name));
   const untested = new Map<CommandKind, string>(kinds.map(([name, kind]) => [kind, name]));
   function apply(
@@ -114,7 +114,7 @@ function checkEveryKind(check: typeof isCarriedOutOnlyByOwner): void {
   for (let seed = 1; seed < 1000 && untested.size > 0; seed++) {
     const harness = NamespaceHarness.made();
     createTestFiles(harness);
-    for (const command of fc.sample(randomCommand, { numRuns: 100, seed })) {
+    for (const command of await fc.sample(randomCommand, { numRuns: 100, seed })) {
       apply(harness, command.user, command.kind, randomCommandMessage(harness, command));
     }
   }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { RowMiss } from '@rfs/base/store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { computeStoreDigest, MemoryStore, openLmdbStore } from '../../store/index.js';
 import { NamespaceHarness, throwDefect } from '../harness.fixture.js';
 import { CommandKind, type Directory, InodeKind, MEMORY_RESIDENT_KEY_RANGES } from '../index.js';
@@ -73,9 +73,9 @@ function checkPaths({ machine: { tree }, store }: NamespaceHarness): void {
 }
 
 /** No command causes an internal error, and all replicas give the same responses and have the same state. */
-function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): void {
+async function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): Promise<void> {
   const sizes = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(command, { minLength: 1, maxLength: 60, size: 'max' }), sizes, (commands, some) => {
       const first = firstReplica(commands);
       checkPaths(first.harness);
@@ -92,12 +92,12 @@ function checkReplicas(command: fc.Arbitrary<RandomCommand>, numRuns: number): v
   );
 }
 
-test('random commands cause no internal error, and all replicas give the same responses and have the same state', () => {
-  checkReplicas(randomCommand, 200);
+test('random commands cause no internal error, and all replicas give the same responses and have the same state', async () => {
+  await checkReplicas(randomCommand, 200);
 });
 
-test('random commands on deep trees keep all replicas identical and all paths within their limits', () => {
-  checkReplicas(randomDeepTreeCommand, 12);
+test('random commands on deep trees keep all replicas identical and all paths within their limits', async () => {
+  await checkReplicas(randomDeepTreeCommand, 12);
 });
 
 /** After `readsLeft` more reads, every read of a row that is not resident misses. */
@@ -122,16 +122,19 @@ class MissingStore extends MemoryStore {
   }
 }
 
-test('a cache miss at any read of a batch leaves no side effect, also in the retry cache', () => {
+test('a cache miss at any read of a batch leaves no side effect, also in the retry cache', async () => {
   // Each call comes twice, and the log is old enough at its end for the first calls to expire.
-  const commands = fc.sample(randomCommand, 180).flatMap((command) => [{ ...command, stepMs: 5000 }, command]);
+  const commands = (await fc.sample(randomCommand, { numRuns: 180 })).flatMap((command) => [
+    { ...command, stepMs: 5000 },
+    command,
+  ]);
   const first = firstReplica(commands);
   const { log } = first.harness;
   const store = new MissingStore();
   const other = new NamespaceHarness({ defectFound: throwDefect }, store);
   const responses: unknown[] = [];
   let misses = 0;
-  for (let reads = 0; responses.length < log.length; ) {
+  for (let reads = 0; responses.length < log.length;) {
     store.readsLeft = reads;
     const batch = log.slice(responses.length, responses.length + 7);
     const results: unknown[] = [];
@@ -182,7 +185,7 @@ test('one large batch of random commands on large rows gives LMDB the same state
   }
   // Each of these small commands writes the whole row of 1 MB. Together they are more than the store can keep in memory.
   for (let i = 0; i < 270; i++) first.run('root', CommandKind.SET_XATTR, { ...xattr, name: 'small' });
-  for (const command of fc.sample(randomCommand, 500))
+  for (const command of await fc.sample(randomCommand, { numRuns: 500 }))
     first.run(command.user, command.kind, randomCommandMessage(first, command));
 
   const directory = mkdtempSync(join(tmpdir(), 'rfs-batch-'));

@@ -1,6 +1,6 @@
 import { isFailure } from '@rfs/base/failure';
 import { LAST_RESERVED_BLOCK_ID, LAST_RESERVED_GENERATION_STAMP, ROOT_INODE_ID } from '@rfs/base/ids';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { AclChange, type LoggedBlock } from '../../generated/command.js';
 import { setRangerPoliciesCommand } from '../access-policies/policies.fixture.js';
 import { type NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';

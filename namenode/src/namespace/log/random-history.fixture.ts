@@ -1,6 +1,7 @@
 import type { Random } from '@rfs/base/env';
 import { isFailure } from '@rfs/base/failure';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
+import { xoroshiro128plus } from 'pure-rand/generator/xoroshiro128plus';
 import { AclChange } from '../../generated/command.js';
 import { type NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';
 import { CommandKind, type CommandMessage, getFileForWriting } from '../index.js';
@@ -154,7 +155,7 @@ export class RandomHistory {
 
   /** A command of any kind, which may be invalid. */
   private runAnyCommand(): void {
-    const command = fc.sample(randomCommand, { seed: this.random.uint32(), numRuns: 1 })[0]!;
+    const command = randomCommand.generate(new fc.Random(xoroshiro128plus(this.random.uint32())), undefined).value;
     const message = 'path' in command.message ? { ...command.message, path: this.path() } : command.message;
     this.run(command.kind, randomCommandMessage(this.harness, { ...command, message }));
     if (this.harness.machine.state.safeMode) this.run(CommandKind.SET_SAFE_MODE, { on: false });

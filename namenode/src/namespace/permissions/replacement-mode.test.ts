@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AclScope, AclType } from '@rfs/protocol/attributes';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type FileRights, modeOfReplacement } from './replacement-mode.js';
 
 const access = fc.integer({ min: 0, max: 7 });
@@ -21,8 +21,8 @@ function accessOf({ mode, group, entries }: FileRights, user: string, groups: re
   return groups.includes(group) ? (entries.at(-1)?.access ?? 7) & mask : mode & 7;
 }
 
-test('a replacement gives no user a right that the old file or the requested mode has denied', () => {
-  fc.assert(
+test('a replacement gives no user a right that the old file or the requested mode has denied', async () => {
+  await fc.assert(
     fc.property(rights, rights, fc.constantFrom('bob', 'eve'), fc.subarray([1, 2]), (old, fresh, user, groups) => {
       const mode = modeOfReplacement(old, fresh);
       const allowed = accessOf(old, user, groups) & accessOf(fresh, user, groups);

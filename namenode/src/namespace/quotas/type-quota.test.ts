@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import { StorageTypeProto as StorageType, storageTypeName } from '@rfs/protocol/messages';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomOldCounters } from '../counters.fixture.js';
 import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { type AllocatedBlock, CommandKind, getContentSummary, storagePolicyByName } from '../index.js';
@@ -176,8 +176,8 @@ function recount(harness: NamespaceHarness, directory: Directory, policy: number
   return files;
 }
 
-test('sums by type match the files after any moves, deletes and changes of policies', () => {
-  fc.assert(
+test('sums by type match the files after any moves, deletes and changes of policies', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 5, maxLength: 40 }), randomOldCounters, (steps, counters) => {
       const harness = NamespaceHarness.made({ maxCachedDirectories: 2 }).aged(counters);
       for (const one of steps) run(harness, one);

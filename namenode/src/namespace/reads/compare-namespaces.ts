@@ -25,7 +25,7 @@ export function* namespaceEntryBatches(tree: InodeTree): Generator<InodeWithPath
   const walk = new TreeWalk(tree, INTERNAL_CALLER, root, '/', ({ id }) => {
     visited.push({ id, path: walk.bytes.toString('utf8', 0, walk.end) });
   });
-  for (let isDone = false; !isDone; ) {
+  for (let isDone = false; !isDone;) {
     isDone = walk.step(BATCH_ENTRIES);
     yield visited.splice(0).flatMap(({ id, path }) => {
       const inode = tree.byId(id);

@@ -26,7 +26,7 @@ export class QuotaScan {
 
   /** Reads about `budget` entries. Returns true when there are no more. */
   step(budget: number): boolean {
-    for (let left = budget; left > 0; ) {
+    for (let left = budget; left > 0;) {
       this.current ??= this.waiting.pop();
       if (this.current === undefined) return true;
       const seen = this.scanInto(this.current, left);

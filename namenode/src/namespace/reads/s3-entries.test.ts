@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { compareUtf8 } from '@rfs/base/bytes';
 import { isFailure } from '@rfs/base/failure';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { CommandKind } from '../index.js';
 import { InodeKind } from '../inodes/inode.js';
@@ -33,7 +33,7 @@ function versionOf(harness: NamespaceHarness, path: string): string | undefined 
   return entry?.version;
 }
 
-test('a paged listing by object key returns a contiguous range of the sorted keys', () => {
+test('a paged listing by object key returns a contiguous range of the sorted keys', async () => {
   const text = (...units: string[]) =>
     fc.string({ unit: fc.constantFrom('a', '-', '0', '\ufb01', '\u{1f600}', ...units), maxLength: 4 });
   const entries = fc.uniqueArray(fc.tuple(text(), fc.constantFrom('', '/')), {
@@ -41,7 +41,7 @@ test('a paged listing by object key returns a contiguous range of the sorted key
     minLength: 8,
     maxLength: 30,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(entries, text(), text('/', '\0'), fc.integer({ min: 1, max: 9 }), (names, start, from, limit) => {
       const harness = NamespaceHarness.made();
       const keys = names.map(([name, slash]) => `a${name}${slash}`).sort(compareUtf8);

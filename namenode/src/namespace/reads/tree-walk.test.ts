@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NamespaceHarness, type TestUserName, testCallerOf } from '../harness.fixture.js';
 import { CommandKind } from '../index.js';
 import type { Inode } from '../inodes/inode.js';
@@ -23,9 +23,9 @@ function make(harness: NamespaceHarness, path: string): void {
   harness.run('root', CommandKind.MKDIRS, { path, mode: 0o755, createParent: true });
 }
 
-test('a tree walk visits each path once, in byte order, with any step size', () => {
+test('a tree walk visits each path once, in byte order, with any step size', async () => {
   const name = fc.constantFrom('a', 'a-b', 'a!', 'a.b', 'ab', 'a0', 'é', '😀', '\n', 'a-');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.array(name, { minLength: 1, maxLength: 4 }), { maxLength: 30 }), (paths) => {
       const harness = NamespaceHarness.made();
       const expected = new Set(['/']);

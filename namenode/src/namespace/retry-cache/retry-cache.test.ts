@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { Failure } from '@rfs/base/failure';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LoggedBlock } from '../../generated/command.js';
 import { computeStoreDigest, MemoryStore } from '../../store/index.js';
 import { NamespaceHarness } from '../harness.fixture.js';
@@ -164,14 +164,14 @@ describe('the retry cache', () => {
     assert.equal(computeStoreDigest(again.store), computeStoreDigest(harness.store));
   });
 
-  test('the retry cache index finds every stored call, also when calls have the same hash', () => {
+  test('the retry cache index finds every stored call, also when calls have the same hash', async () => {
     const firstGroup = fc.constantFrom(0, 2 ** 30 - 500, 2 ** 31 - 500, 2 ** 32 - 500, 2 ** 46 - 500);
     const step = fc.record({
       hash: fc.integer({ min: -3, max: 40 }),
       rise: fc.boolean(),
       kept: fc.integer({ min: 0, max: 40 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 1000, maxLength: 4000, size: 'max' }), firstGroup, (steps, first) => {
         const index = new RetryCacheIndex();
         const model: { hash: number; group: number }[] = [];

@@ -40,7 +40,7 @@ export function* visitRowsInSteps(
   stepRows = STEP_ROWS,
 ): Generator<void, void> {
   const end = Uint8Array.from(to);
-  for (let next: Uint8Array | undefined = from; next !== undefined; ) {
+  for (let next: Uint8Array | undefined = from; next !== undefined;) {
     let left = stepRows;
     let more: Uint8Array | undefined;
     store.range(next, end, (key, value) => {

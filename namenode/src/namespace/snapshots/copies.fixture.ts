@@ -1,5 +1,5 @@
 import { isFailure } from '@rfs/base/failure';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { NamespaceCounters } from '../counters.fixture.js';
 import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { computeStoreDigest, MemoryStore } from '../../store/index.js';
 import { scanBlockRedundancies } from '../block-scan/scan.fixture.js';
 import { randomOldCounters } from '../counters.fixture.js';
@@ -91,8 +91,8 @@ function rowsOf(harness: NamespaceHarness, table: number): string[] {
 const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, size: 'max' });
 
 describe('snapshots compared with complete copies', () => {
-  test('snapshots preserve each directory through any later change, and retain exactly the blocks that they reference', () => {
-    fc.assert(
+  test('snapshots preserve each directory through any later change, and retain exactly the blocks that they reference', async () => {
+    await fc.assert(
       fc.property(steps, fc.boolean(), randomOldCounters, (some, capture, counters) => {
         const harness = NamespaceHarness.made({ maxCachedDirectories: 3, defectFound }).aged(counters);
         begin(harness);
@@ -119,12 +119,12 @@ describe('snapshots compared with complete copies', () => {
         assert.equal(new Set(removed).size, removed.length, 'a block was removed twice');
         assert.ok(!removed.some((id) => wanted.has(id)), 'a block was removed that is still in use');
       }),
-      { numRuns: 120, includeErrorInReport: true },
+      { numRuns: 120 },
     );
   });
 
-  test('snapshots write the same rows however the log is batched, and leave no rows after their deletion', () => {
-    fc.assert(
+  test('snapshots write the same rows however the log is batched, and leave no rows after their deletion', async () => {
+    await fc.assert(
       fc.property(steps, fc.integer({ min: 1, max: 9 }), (some, size) => {
         const harness = NamespaceHarness.made({ defectFound });
         begin(harness);
@@ -153,7 +153,7 @@ describe('snapshots compared with complete copies', () => {
           blockIdsInSubtreeDumps([dumpSubtree(harness.machine.tree, '/')]).size,
         );
       }),
-      { numRuns: 120, includeErrorInReport: true },
+      { numRuns: 120 },
     );
   });
 });

@@ -144,7 +144,7 @@ export class StoreViewAtSnapshot implements PausingStoreReader {
   private versionsBetween(from: Uint8Array, to: Uint8Array, most: number): KeptRow[] {
     const found: KeptRow[] = [];
     const end = rowVersionKey(to);
-    for (let next: Uint8Array | undefined = rowVersionKey(from); next !== undefined; ) {
+    for (let next: Uint8Array | undefined = rowVersionKey(from); next !== undefined;) {
       let count = 0;
       this.store.range(next, end, (kept, bytes) => {
         const key = Buffer.from(rowKeyOfVersion(kept));

@@ -19,7 +19,7 @@ export function foreignInodeReasonOf(
   const { federation } = tree;
   if (federation === undefined) return undefined;
   const { imports, evictions } = federation.participation;
-  for (let id = inodeId; imports.length + evictions.length > 0; ) {
+  for (let id = inodeId; imports.length + evictions.length > 0;) {
     const place = tree.entryOf(id);
     const row = place && store.get(tree.keys.entry(place.parent, place.name));
     if (place === undefined || row === undefined || inodeOfRow(row).id !== id) break;

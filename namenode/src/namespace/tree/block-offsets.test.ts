@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { NamespaceHarness, testCallerOf } from '../harness.fixture.js';
 import { type AllocatedBlock, CommandKind, type FileBlocks, getFileBlocks, liveOrSnapshotTreeAt } from '../index.js';
 
@@ -35,13 +35,13 @@ function create(harness: NamespaceHarness, path: string) {
   return file;
 }
 
-test('blocks of uneven lengths are found at their offsets after truncates and appends, also in snapshots', () => {
+test('blocks of uneven lengths are found at their offsets after truncates and appends, also in snapshots', async () => {
   const round = fc.record({
     keptPercent: fc.nat(100),
     lengths: fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 1, maxLength: 150, size: 'max' }),
     reads: fc.array(fc.record({ state: fc.nat(), block: fc.nat() }), { minLength: 20, maxLength: 20 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(round, { minLength: 2, maxLength: 5 }), (rounds) => {
       const harness = NamespaceHarness.made();
       harness.run('root', CommandKind.COMPLETE, { ...create(harness, '/f'), minimal: [] });

@@ -178,7 +178,7 @@ export class InodeTree {
     if (cached !== undefined) return cached;
     const below: { readonly id: number; readonly name: string }[] = [];
     let at: Directory | undefined;
-    for (let next = id; at === undefined; ) {
+    for (let next = id; at === undefined;) {
       const place = this.entryOf(next);
       if (place === undefined) return undefined;
       below.push({ id: next, name: place.name });

@@ -394,7 +394,7 @@ test('a new nameservice gets half of a range of a spread directory, whose listin
   const ranges = federation.table.sharedAt(['far'])?.ranges.map(({ first, end }) => end - first);
   assert.deepEqual(ranges, [16_384, 16_384, 32_768]);
   const names: string[] = [];
-  for (let more = true; more; ) {
+  for (let more = true; more;) {
     const request = { src: '/far', startAfter: Buffer.from(names.at(-1) ?? ''), needLocation: false };
     const page = federation.call('getListing', request).response?.dirList;
     for (const { path } of page?.partialListing ?? []) names.push(Buffer.from(path).toString());

@@ -54,7 +54,7 @@ test('a spread directory is listed in the order of S3, page by page, with the en
   const { request } = divided();
   const query = { xattrNames: [] };
   const keys: string[] = [];
-  for (let from = '', hasMore = true; hasMore; ) {
+  for (let from = '', hasMore = true; hasMore;) {
     const range = { query, prefix: '', from, limit: 2 };
     const { page } = request('rfsListEntries', { src: '/s', range });
     assert.ok(page !== undefined && page.entries.length <= 2);
@@ -70,7 +70,7 @@ test('a spread directory is listed in the order of S3, page by page, with the en
 test('a batched listing has the paths of all nameservices, and a refusal for each missing one', () => {
   const { request } = divided();
   const found: string[] = [];
-  for (let page = { hasMore: true, startAfter: new Uint8Array(0) as Uint8Array }; page.hasMore; ) {
+  for (let page = { hasMore: true, startAfter: new Uint8Array(0) as Uint8Array }; page.hasMore;) {
     const next = request('getBatchedListing', {
       paths: ['/m', '/no', '/s'],
       startAfter: page.startAfter,
@@ -87,7 +87,7 @@ test('a batched listing has the paths of all nameservices, and a refusal for eac
 test('the lists of open files and of snapshottable directories have all nameservices', () => {
   const { request } = divided();
   const open: string[] = [];
-  for (let id = 0, hasMore = true; hasMore; ) {
+  for (let id = 0, hasMore = true; hasMore;) {
     const page = request('listOpenFiles', { id, types: [OpenFilesTypeProto.ALL_OPEN_FILES], path: '/' });
     open.push(...page.entries.map(({ path }) => path));
     id = page.entries.at(-1)?.id ?? 0;

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { seededRandom } from '@rfs/base/system';
 import { SafeModeActionProto } from '@rfs/protocol/messages';
 import type { CallContext } from '@rfs/protocol/service';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type TestGroupNamenode, TestNamenodeGroup } from '../../node/group.fixture.js';
 import { HedgedCallDeduplicator } from './hedged-calls.js';
 import { RecentSucceededCalls } from './recent-calls.js';
@@ -89,51 +89,60 @@ test('DFSAdmin can call all namenodes in turn', () => {
   }
 });
 
-test('equal calls that are all hedged, as by Hadoop 2.10, take effect once each, however late their copies come', () => {
+test('equal calls that are all hedged, as by Hadoop 2.10, take effect once each, however late their copies come', async () => {
   const receivers = fc.shuffledSubarray([0, 1, 2], { minLength: 3 });
-  fc.assert(
-    fc.property(fc.array(receivers, { maxLength: 8 }), fc.infiniteStream(fc.nat()), (orders, choices) => {
-      const calls = new HedgedCallDeduplicator(seededRandom(1), 16);
-      const effects = orders.map(() => 0);
-      // Each connection keeps its order.
-      const connections: (() => void)[][] = [[], [], []];
-      const running: (() => void)[] = [];
-      const step = (): boolean => {
-        const busy = [...connections, running].filter((queue) => queue.length > 0);
-        busy[choices.next().value % busy.length]?.shift()?.();
-        return busy.length > 0;
-      };
-      let callId = 0;
-      for (const [call, order] of orders.entries()) {
-        let hasSucceeded = false;
-        for (let attempt = 1; !hasSucceeded; attempt++) {
-          assert.ok(attempt <= 2, 'only the first retry comes without a pause');
-          let refused = 0;
-          const sink = { reply: () => (hasSucceeded = true), fail: () => refused++ };
-          for (const receiver of order) {
-            const context = { user: 'a', clientId: new Uint8Array(16), callId: callId++, retryCount: 0 } as CallContext;
-            connections[receiver]?.push(() =>
-              calls.admit(
-                'delete',
-                REMOVAL,
-                { ...context, receivingNamenode: receiver },
-                sink,
-                (_method, _request, _context, watched) => {
-                  effects[call]!++;
-                  running.push(() => watched.reply({ result: true }));
-                },
-              ),
-            );
+  await fc.assert(
+    fc.property(
+      fc.array(receivers, { maxLength: 8 }),
+      fc.iterator(fc.nat(), { minLength: Number.POSITIVE_INFINITY }),
+      (orders, choices) => {
+        const calls = new HedgedCallDeduplicator(seededRandom(1), 16);
+        const effects = orders.map(() => 0);
+        // Each connection keeps its order.
+        const connections: (() => void)[][] = [[], [], []];
+        const running: (() => void)[] = [];
+        const step = (): boolean => {
+          const busy = [...connections, running].filter((queue) => queue.length > 0);
+          busy[choices.next().value! % busy.length]?.shift()?.();
+          return busy.length > 0;
+        };
+        let callId = 0;
+        for (const [call, order] of orders.entries()) {
+          let hasSucceeded = false;
+          for (let attempt = 1; !hasSucceeded; attempt++) {
+            assert.ok(attempt <= 2, 'only the first retry comes without a pause');
+            let refused = 0;
+            const sink = { reply: () => (hasSucceeded = true), fail: () => refused++ };
+            for (const receiver of order) {
+              const context = {
+                user: 'a',
+                clientId: new Uint8Array(16),
+                callId: callId++,
+                retryCount: 0,
+              } as CallContext;
+              connections[receiver]?.push(() =>
+                calls.admit(
+                  'delete',
+                  REMOVAL,
+                  { ...context, receivingNamenode: receiver },
+                  sink,
+                  (_method, _request, _context, watched) => {
+                    effects[call]!++;
+                    running.push(() => watched.reply({ result: true }));
+                  },
+                ),
+              );
+            }
+            while (!hasSucceeded && refused < order.length) assert.ok(step());
           }
-          while (!hasSucceeded && refused < order.length) assert.ok(step());
         }
-      }
-      while (step());
-      assert.deepEqual(
-        effects,
-        orders.map(() => 1),
-      );
-    }),
+        while (step());
+        assert.deepEqual(
+          effects,
+          orders.map(() => 1),
+        );
+      },
+    ),
     { numRuns: 2000 },
   );
 });

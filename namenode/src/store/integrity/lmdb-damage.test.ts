@@ -16,7 +16,7 @@ const close = (store: Store) => promisify(store.close.bind(store))();
 
 function check(bytes: Buffer): StoreCorruption | undefined {
   const readSync = (into: Uint8Array, position: number) => bytes.subarray(position).copy(into);
-  for (const steps = checkLmdbFile({ size: () => bytes.length, readSync }, bytes.length); ; ) {
+  for (const steps = checkLmdbFile({ size: () => bytes.length, readSync }, bytes.length); ;) {
     const step = steps.next();
     if (step.done) return step.value;
   }

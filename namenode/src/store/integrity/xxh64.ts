@@ -8,7 +8,7 @@ interface XxhashModule {
   xxh64(offset: number, lengthBytes: number, seed: bigint): bigint;
 }
 
-/** The types of Node.js 20 do not declare this global. */
+/** The types of Node.js do not declare this global. */
 declare const WebAssembly: {
   readonly Module: new (code: Uint8Array) => object;
   readonly Instance: new (module: object) => { readonly exports: XxhashModule };

@@ -15,7 +15,7 @@ export async function readRowsAsLatin1(
   { keys, ranges }: RemoteStoreQuery,
 ): Promise<RemoteStoreQueryResult> {
   const values: (string | undefined)[] = [];
-  for (let bytes = 0; ; ) {
+  for (let bytes = 0; ;) {
     const end = values.length + KEYS_PER_READ;
     const chunk = await readOnce(engine, { keys: keys.slice(values.length, end), ranges });
     for (const value of chunk.values) {

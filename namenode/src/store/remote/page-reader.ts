@@ -80,7 +80,7 @@ export class RemoteStorePageReader {
 
   range({ from, to, reverse }: KeyRange, visit: OverlayRowVisitor): void {
     const end = to < NAMESPACE_KEY_UPPER_BOUND ? to : NAMESPACE_KEY_UPPER_BOUND;
-    for (let at = reverse ? end : from; reverse ? at > from : at < end; ) {
+    for (let at = reverse ? end : from; reverse ? at > from : at < end;) {
       const page = this.page(at, reverse);
       const { keys, values } = page;
       const step = reverse ? -1 : 1;

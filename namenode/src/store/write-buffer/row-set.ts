@@ -290,7 +290,7 @@ export class WriteBufferRowSet {
     this.useValues(grown(this.values, this.valuesEnd, needed));
     const moved = this.valuesAddress - address;
     const { words, numbers, end } = this;
-    for (let row = ROW_SET_FIRST_ROW_OFFSET; row < end; ) {
+    for (let row = ROW_SET_FIRST_ROW_OFFSET; row < end;) {
       const pointer = pointerAt(row, words[(row >> 2) + 2]!);
       numbers[pointer]! += moved;
       row = (pointer + 1) << 3;

@@ -173,7 +173,7 @@ async function runCluster(options: UpOptions, context: CommandContext): Promise<
   } finally {
     await cluster?.stop();
     if (options.dir === undefined) removeDirectory(directory);
-    if (process.connected) process.disconnect();
+    if (process.connected) process.disconnect?.();
   }
 }
 

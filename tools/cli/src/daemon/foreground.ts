@@ -72,6 +72,6 @@ export async function runInForeground(
   restartTimeout();
   await running.close();
   deadline?.cancel();
-  if (process.connected) process.disconnect();
+  if (process.connected) process.disconnect?.();
   return 0;
 }

@@ -7,7 +7,7 @@ import { lmdbBinaryPath, lmdbCompilerArguments } from './lmdb.js';
 /** The directory of the addon, in the clone and in the package. */
 export const ADDON_DIRECTORY = 'common/base/native';
 
-/** The oldest glibc that Node.js 20 supports is 2.28. */
+/** The oldest glibc that Node.js 26 supports is 2.28. */
 const GLIBC_MINOR = 28;
 /** The last number of each series of symbol versions in RHEL 8, which has that glibc and the C++ library of GCC 8. */
 const NEWEST_VERSIONS: Readonly<Record<string, number>> = { GLIBC_2: GLIBC_MINOR, 'GLIBCXX_3.4': 25, 'CXXABI_1.3': 11 };

@@ -1,7 +1,7 @@
 // Loaded before the test files of a process.
 import { futimesSync } from 'node:fs';
 import { afterEach } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PROPERTY_TEST_SEED } from './seed.js';
 
 fc.configureGlobal({ seed: PROPERTY_TEST_SEED });

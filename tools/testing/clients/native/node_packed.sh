@@ -7,14 +7,14 @@ mkdir "$work/app"
 cd "$work/app"
 echo '{ "private": true, "type": "module" }' > package.json
 # Without --legacy-peer-deps, npm would ask the registry about the optional rfs-hdfs.
-npm install --silent --legacy-peer-deps "$tarball" "@types/node@${1:-20}"
+npm install --silent --legacy-peer-deps "$tarball" "@types/node@${1:-26}"
 cp "$project"/client/src/examples/{copy,errors,log,watch,cluster}.ts .
 cat > tsconfig.json <<'END'
 { "compilerOptions": { "target": "es2022", "module": "nodenext", "strict": true, "skipLibCheck": false,
   "exactOptionalPropertyTypes": true, "noUncheckedIndexedAccess": true } }
 END
 "$project/node_modules/.bin/tsc" || wrong "the examples do not compile"
-ok "the types pass in a strict project, with @types/node ${1:-20}"
+ok "the types pass in a strict project, with @types/node ${1:-26}"
 refused "a test cluster without rfs-hdfs" 'npm install --save-dev rfs-hdfs' node cluster.js
 start_cluster 1
 echo a,b > a.csv

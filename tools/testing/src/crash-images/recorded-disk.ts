@@ -74,7 +74,7 @@ export class RecordedDisk {
 
   /** The end of each record, and whether records of its type are rare in a run. */
   static *boundaries(record: Buffer): Iterable<{ readonly end: number; readonly rare: boolean }> {
-    for (let offset = 0; offset + 4 <= record.length; ) {
+    for (let offset = 0; offset + 4 <= record.length;) {
       const type = record[offset + 4] as number;
       offset += 4 + record.readUInt32LE(offset);
       yield { end: offset, rare: RARE.has(type) };

@@ -1,5 +1,5 @@
 import { parseArgs } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DifferentialTester, formatResponseDifference } from './compare.js';
 import { ComparedNamenode } from './compared-namenode.js';
 import { arbitraryNamespaceCall } from './steps.js';
@@ -36,7 +36,7 @@ const anySteps = fc.array(
   arbitraryNamespaceCall.filter((step) => !left.test(step.name)),
   { minLength: 1, maxLength: Number(values.steps), size: 'max' },
 );
-const runs = fc.sample(anySteps, { numRuns: Number(values.runs), seed: Number(values.seed) });
+const runs = await fc.sample(anySteps, { numRuns: Number(values.runs), seed: Number(values.seed) });
 const most = Number(values.most);
 const found = new Set<string>();
 

@@ -1,5 +1,5 @@
 import type { MessageOf, protocols } from '@rfs/protocol/rpc';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 type Methods = typeof protocols.client.methods;
 

@@ -2,7 +2,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { RFS_VERSION } from '@rfs/base/metrics';
-import { create, extract } from 'tar';
+import { createSync, extractSync } from 'tar';
 
 const KEPT = join(import.meta.dirname, '../../testdata/formats');
 const RECORD_FILE = 'record.json';
@@ -45,7 +45,7 @@ export function packReleaseArchive(store: ArchivedStoreKind, directory: string, 
   const file = archivedFilePath(CURRENT_MINOR_RELEASE, `${store}.tgz`);
   mkdirSync(dirname(file), { recursive: true });
   const filter = (path: string): boolean => !NOT_KEPT.test(basename(path));
-  create({ file, cwd: directory, filter, gzip: { level: 9 }, portable: true, sync: true }, readdirSync(directory));
+  createSync({ file, cwd: directory, filter, gzip: { level: 9 }, portable: true }, readdirSync(directory));
 }
 
 /** Extracts an archive of a release into a new directory. The files belong to the caller, and keep their hard links. */
@@ -55,12 +55,11 @@ export function unpackReleaseArchive(
   directory: string,
 ): ReleaseArchiveManifest {
   mkdirSync(directory);
-  extract({
+  extractSync({
     file: archivedFilePath(release, `${store}.tgz`),
     cwd: directory,
     preserveOwner: false,
     strict: true,
-    sync: true,
   });
   return JSON.parse(readFileSync(join(directory, RECORD_FILE), 'utf8')) as ReleaseArchiveManifest;
 }

@@ -76,7 +76,7 @@ async function damagingProxy(target: TcpAddress, seed: string): Promise<net.Serv
   const random = seededRandom(seed);
   let untilDamage = random.below(MAX_PIECES);
   const forward = (from: net.Socket, to: net.Socket): void => {
-    from.on('data', (piece) => to.write(untilDamage-- === 0 ? mutateBytes(random, piece) : piece));
+    from.on('data', (piece: Buffer) => to.write(untilDamage-- === 0 ? mutateBytes(random, piece) : piece));
     from.on('error', () => undefined).on('close', () => to.destroySoon());
   };
   const proxy = net.createServer({ noDelay: true }, (client) => {

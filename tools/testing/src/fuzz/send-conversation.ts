@@ -46,7 +46,7 @@ export function sendFuzzConversation(
       timer = systemClock.setTimer(quietMs, hangUp);
     };
     socket.on('connect', () => socket.write(concatChunks(pieces), wait));
-    socket.on('data', (bytes) => {
+    socket.on('data', (bytes: Buffer) => {
       onData?.(bytes);
       wait();
     });

@@ -84,7 +84,7 @@ export class CrashTolerantNamenodeClient {
   /** The names in a directory; empty when the directory does not exist, undefined when the namenode does not answer. */
   async names(src: string): Promise<string[] | undefined> {
     const found: string[] = [];
-    for (let startAfter: Uint8Array = new Uint8Array(0); ; ) {
+    for (let startAfter: Uint8Array = new Uint8Array(0); ;) {
       const reply = await callAsync(this.client, protocols.client, 'getListing', {
         src,
         startAfter,

@@ -86,7 +86,7 @@ export function randomBoundaryLength(random: Random): number {
 export function randomFileContent(random: Random, length: number): Buffer {
   if (random.below(5) === 0) return Buffer.from(random.bytes(length).map((byte) => byte || 1));
   const bytes = Buffer.alloc(length);
-  for (let at = 0, state = 1 + random.below(3); at < length; ) {
+  for (let at = 0, state = 1 + random.below(3); at < length;) {
     state = (Math.imul(state, 1_103_515_245) + 12_345) >>> 0;
     at += bytes.write(`INFO the request number ${state >>> 8} of this log was answered without any delay\n`, at);
   }

@@ -12,7 +12,7 @@ const LONGEST = 256 * 1024;
  * or truncate.
  */
 export function* expectedFileBytes(file: number, from: number, to: number): Generator<Buffer, void> {
-  for (let at = from; at < to; ) {
+  for (let at = from; at < to;) {
     const start = (file * 7919 + at) % PERIOD;
     const piece = BYTES.subarray(start, Math.min(PERIOD, start + to - at, start + LONGEST));
     yield piece;

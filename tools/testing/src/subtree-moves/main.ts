@@ -36,7 +36,7 @@ function pick<T>(among: readonly T[]): T {
 
 /** A directory on a random way down from the root. */
 async function someDirectory(): Promise<string> {
-  for (let path = ''; ; ) {
+  for (let path = ''; ;) {
     const listing = await namenodes.call('getListing', {
       src: path || '/',
       startAfter: new Uint8Array(),

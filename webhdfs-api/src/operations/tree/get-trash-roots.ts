@@ -36,7 +36,7 @@ export const getTrashRoots: MetadataOperation = {
 /** Only superusers may list the encryption zones. */
 async function zonePaths({ call }: MetadataRequest): Promise<string[]> {
   const paths: string[] = [];
-  for (let id = 0; ; ) {
+  for (let id = 0; ;) {
     const page = await call('listEncryptionZones', { id });
     if (isFailure(page)) return paths;
     for (const { path } of page.zones) paths.push(path);
@@ -68,7 +68,7 @@ async function* entriesOf(
   directory: string,
 ): AsyncGenerator<{ readonly path: string; readonly status: HdfsFileStatusProto }> {
   let startAfter: Uint8Array = new Uint8Array(0);
-  for (let remaining = 1; remaining > 0; ) {
+  for (let remaining = 1; remaining > 0;) {
     const page = await fetchListingPage({ ...request, path: directory }, startAfter);
     if (isFailure(page)) return;
     for (const status of page.partialListing) {

@@ -132,11 +132,11 @@ async function intercept(t: TestContext, port: number, change: (piece: Buffer) =
   const seen: Buffer[] = [];
   const proxy = net.createServer((client) => {
     const server = net.connect(port, '127.0.0.1');
-    client.on('data', (piece) => {
+    client.on('data', (piece: Buffer) => {
       seen.push(piece);
       for (const each of change(piece)) server.write(each);
     });
-    server.on('data', (piece) => seen.push(piece)).pipe(client);
+    server.on('data', (piece: Buffer) => seen.push(piece)).pipe(client);
     for (const socket of [client, server]) socket.on('error', () => undefined);
     client.on('close', () => server.destroy());
   });

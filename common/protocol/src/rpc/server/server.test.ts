@@ -224,7 +224,7 @@ test('bytes may arrive in any pieces', async () => {
   const random = seededRandom(5);
   const client = new RawRpcClient(server);
   client.socket.setNoDelay(true);
-  for (let at = 0; at < stream.length; ) {
+  for (let at = 0; at < stream.length;) {
     const end = Math.min(stream.length, at + 1 + random.below(at < 300 ? 3 : 30_000));
     await new Promise<void>((done) => client.socket.write(stream.subarray(at, end), () => done()));
     at = end;

@@ -59,7 +59,7 @@ class Disk {
   /** Serves requests for a minute, in order, with 10 ms for a seek or 1 MiB. Returns each name's share of the time. */
   serve(): Record<string, number> {
     const shares: Record<string, number> = {};
-    for (const endMs = this.clock.monotonicMs() + 60_000; this.clock.monotonicMs() < endMs; ) {
+    for (const endMs = this.clock.monotonicMs() + 60_000; this.clock.monotonicMs() < endMs;) {
       const request = this.running.shift();
       const [name, ms] = request === undefined ? ['idle', 1] : [request.name, 10 + (10 * request.bytes) / MIB];
       this.clock.advance(ms);

@@ -26,7 +26,7 @@ const DAY_MS = 86_400_000;
 
 async function readKeys(): Promise<readonly Key[]> {
   const all: Key[] = [];
-  for (let startAfter: string | null = ''; startAfter !== null; ) {
+  for (let startAfter: string | null = ''; startAfter !== null;) {
     const page: { keys: Key[]; nextAfter: string | null } = await getJson(
       `/s3-keys?${new URLSearchParams({ startAfter })}`,
     );

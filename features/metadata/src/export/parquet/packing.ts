@@ -50,7 +50,7 @@ const SHORTEST_RUN = 8;
 /** Writes numbers in Parquet's RLE/bit-packing hybrid encoding, with up to 24 bits each. */
 export function writeRleHybrid(out: ByteWriter, values: ArrayLike<number>, length: number, width: number): void {
   let packedFrom = 0;
-  for (let at = 0; at < length; ) {
+  for (let at = 0; at < length;) {
     const value = values[at] as number;
     let end = at + 1;
     while (end < length && values[end] === value) end++;

@@ -67,7 +67,7 @@ export class InodeIndex {
     let low = 0;
     if (guess >= 0 && guess < this.count && ids[guess] === id) low = guess;
     else {
-      for (let high = this.count; low < high; ) {
+      for (let high = this.count; low < high;) {
         const middle = (low + high) >>> 1;
         if ((ids[middle] as number) < id) low = middle + 1;
         else high = middle;
@@ -102,7 +102,7 @@ export class InodeIndex {
     for (let at = 0; at < count; at++) ids[at] = inodes.next(INODE_ID);
     if (inodes.remaining > 0) throw inodes.damaged(`unexpected data follows the ${count} inodes`);
     ids.sort();
-    for (inodes.offset = start; inodes.remaining > 0; ) {
+    for (inodes.offset = start; inodes.remaining > 0;) {
       const { offset } = inodes;
       const position = this.positionOf(inodes.next(INODE_ID));
       if (ids[position - 1] === ids[position] || ids[position + 1] === ids[position])

@@ -43,7 +43,7 @@ export class PagedFile {
 
   private read(offset: number, length: number): Buffer {
     const bytes = Buffer.allocUnsafe(length);
-    for (let done = 0; done < length; ) {
+    for (let done = 0; done < length;) {
       const count = readSync(this.descriptor, bytes, done, length - done, offset + done);
       if (count === 0) throw new MalformedBytes('the file has become shorter while it was read');
       done += count;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Membership } from '../types.js';
 import { decodeMembership, encodeMembership, singleNodeMembership } from './membership.js';
 import { countVotes, quorumIndex } from './quorum.js';
@@ -16,8 +16,8 @@ function membershipOf({ voters, outgoing }: { voters: number[]; outgoing: number
 const hasMajority = (voters: readonly number[], yes: (peer: number) => boolean): boolean =>
   voters.filter(yes).length * 2 > voters.length;
 
-test('in joint consensus, the agreed index is the highest one stored by a majority of both configurations', () => {
-  fc.assert(
+test('in joint consensus, the agreed index is the highest one stored by a majority of both configurations', async () => {
+  await fc.assert(
     fc.property(joint, matches, (halves, match) => {
       const holds = (index: number): boolean =>
         [halves.voters, halves.outgoing]
@@ -33,9 +33,9 @@ test('in joint consensus, the agreed index is the highest one stored by a majori
   );
 });
 
-test('an election is won by a majority of both joint configurations, and lost when that is no longer possible', () => {
+test('an election is won by a majority of both joint configurations, and lost when that is no longer possible', async () => {
   const responses = fc.array(fc.constantFrom(true, false, undefined), { minLength: 8, maxLength: 8 });
-  fc.assert(
+  await fc.assert(
     fc.property(joint, responses, (halves, response) => {
       const all = [halves.voters, halves.outgoing].filter((half) => half.length > 0);
       const won = all.every((half) => hasMajority(half, (peer) => response[peer] === true));

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isFailure } from '@rfs/base/failure';
 import type { StoreReader } from '@rfs/base/store';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomOldCounters } from '../../counters.fixture.js';
 import { testCallerOf } from '../../harness.fixture.js';
 import {
@@ -134,9 +134,9 @@ const SNAPSHOT_DURING_TRUNCATE: Parameters<typeof runSnapshotTestStep>[1][] = [
   { op: 'snapshot', path: '/a', name: 't' },
 ];
 
-test('the difference of two snapshots equals the result of a walk through both trees', () => {
+test('the difference of two snapshots equals the result of a walk through both trees', async () => {
   const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 60, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, randomOldCounters, (some, counters) => {
       const harness = harnessWithTwoSnapshots(counters);
       for (const one of some) if (one.op !== 'disallow') runSnapshotTestStep(harness, one);
@@ -160,8 +160,7 @@ test('the difference of two snapshots equals the result of a walk through both t
     }),
     {
       numRuns: 150,
-      includeErrorInReport: true,
-      examples: [[SNAPSHOT_DURING_TRUNCATE, fc.sample(randomOldCounters, 1)[0]!]],
+      examples: [[SNAPSHOT_DURING_TRUNCATE, (await fc.sample(randomOldCounters, { numRuns: 1 }))[0]!]],
     },
   );
 });

@@ -292,7 +292,7 @@ export class SnapshotDiffComputation {
     if (known !== undefined) return known;
     const chain: number[] = [];
     let above: boolean | undefined;
-    for (let at = id; above === undefined; ) {
+    for (let at = id; above === undefined;) {
       chain.push(at);
       const place = this.earlier.entryOf(at);
       if (place === undefined || this.later.pathOf(at) === undefined) above = false;

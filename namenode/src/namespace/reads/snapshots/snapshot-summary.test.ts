@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Failure } from '@rfs/base/failure';
 import { isFailure } from '@rfs/base/failure';
 import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { randomOldCounters } from '../../counters.fixture.js';
 import { NamespaceHarness, testCallerOf } from '../../harness.fixture.js';
 import {
@@ -136,12 +136,12 @@ function spacesOfKeptBlocks({ store }: InodeTree): Map<number, number> {
   return spaces;
 }
 
-test('entries that only snapshots still have are counted like in a walk through complete copies', () => {
+test('entries that only snapshots still have are counted like in a walk through complete copies', async () => {
   const steps = fc.array(
     randomSnapshotTestStep.filter(({ op }) => op !== 'disallow' && op !== 'append'),
     { minLength: 10, maxLength: 60, size: 'max' },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(steps, randomOldCounters, (some, counters) => {
       const harness = harnessWithTwoSnapshots(counters);
       for (const one of some) runSnapshotTestStep(harness, one);
@@ -157,13 +157,13 @@ test('entries that only snapshots still have are counted like in a walk through 
       for (const { path, gone } of [...roots, { path: '/', gone: sumOf(roots.map(({ gone }) => gone)) }])
         assert.deepEqual(keptBelow(tree, path), { ...gone, truncatedSpaceBytes: truncatedBelow(path) }, path);
     }),
-    { numRuns: 150, includeErrorInReport: true },
+    { numRuns: 150 },
   );
 });
 
-test('the summary of every directory is the same from a walk of its subtree as from all row versions', () => {
+test('the summary of every directory is the same from a walk of its subtree as from all row versions', async () => {
   const steps = fc.array(randomSnapshotTestStep, { minLength: 10, maxLength: 80, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (some) => {
       const harness = harnessWithTwoSnapshots();
       for (const one of some) runSnapshotTestStep(harness, one);
@@ -173,7 +173,7 @@ test('the summary of every directory is the same from a walk of its subtree as f
         assert.deepEqual(keptBelow(tree, path, 'WALK'), keptBelow(tree, path, 'SCAN'), path);
       }
     }),
-    { numRuns: 150, includeErrorInReport: true },
+    { numRuns: 150 },
   );
 });
 

@@ -9,7 +9,7 @@ export function* sortInSteps<T>(items: readonly T[], compare: (a: T, b: T) => nu
   yield;
   const right = yield* sortInSteps(items.slice(half), compare);
   const merged: T[] = [];
-  for (let inLeft = 0, inRight = 0; merged.length < items.length; ) {
+  for (let inLeft = 0, inRight = 0; merged.length < items.length;) {
     if (merged.length % STEP_ITEMS === 0) yield;
     const takesLeft =
       inRight === right.length || (inLeft < left.length && compare(left[inLeft] as T, right[inRight] as T) <= 0);

@@ -151,7 +151,7 @@ async function repeat(
   const startMs = clock.monotonicMs();
   let next = 0;
   const caller = async (): Promise<void> => {
-    for (let nowMs = startMs; nowMs < startMs + lastsMs && next < most && !signal.aborted; ) {
+    for (let nowMs = startMs; nowMs < startMs + lastsMs && next < most && !signal.aborted;) {
       const beganMs = nowMs;
       await call(next++);
       nowMs = clock.monotonicMs();

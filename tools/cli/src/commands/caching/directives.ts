@@ -109,7 +109,7 @@ function resolved(admin: DfsAdminClient, info: CacheDirectiveInfoProto) {
 async function matching(admin: DfsAdminClient, wanted: CacheDirectiveInfoProto): Promise<CacheDirectiveEntryProto[]> {
   const { calls, info: filter } = resolved(admin, wanted);
   const all: CacheDirectiveEntryProto[] = [];
-  for (let hasNextPage = true; hasNextPage; ) {
+  for (let hasNextPage = true; hasNextPage;) {
     const { elements, hasMore } = await calls.call('listCacheDirectives', { prevId: all.at(-1)?.info.id ?? 0, filter });
     for (const element of elements) all.push(element);
     hasNextPage = hasMore && elements.length > 0;

@@ -73,7 +73,7 @@ export const CACHE_POOL_VERBS: Readonly<Record<string, AdminVerb>> = {
 /** Throws FailureError. */
 export async function allCachePools({ namenodes }: DfsAdminClient): Promise<CachePoolEntryProto[]> {
   const all: CachePoolEntryProto[] = [];
-  for (let hasNextPage = true; hasNextPage; ) {
+  for (let hasNextPage = true; hasNextPage;) {
     const { entries, hasMore } = await namenodes.call('listCachePools', {
       prevPoolName: all.at(-1)?.info.poolName ?? '',
     });

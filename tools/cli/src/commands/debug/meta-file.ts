@@ -115,7 +115,7 @@ async function writeSums(block: FileHandle, out: FileHandle, chunkBytes: number)
   header.writeUInt8(CRC32C, 2);
   header.writeUInt32BE(chunkBytes, 3);
   await out.appendFile(header);
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const data = await piece(block, at, CHUNKS * chunkBytes);
     if (data.length === 0) return;
     at += data.length;

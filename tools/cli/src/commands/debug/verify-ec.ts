@@ -64,7 +64,7 @@ async function checkGroups(
   { terminal }: CommandContext,
 ): Promise<boolean> {
   let isHealthy = true;
-  for (let offset = 0; isHealthy || skipsFailures; ) {
+  for (let offset = 0; isHealthy || skipsFailures;) {
     const { blocks, ecPolicy, fileLength } = await client.blockLocations(path, offset, 1);
     const [group] = blocks;
     if (offset >= fileLength || group === undefined || ecPolicy === undefined) break;

@@ -25,7 +25,7 @@ export const purgeDeletedSubcommand: DfsAdminSubcommand = {
   async run([word], admin, terminal, json) {
     const { calls, path } = admin.at(word as string);
     let purged = 0;
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const response = await calls.call('rfsPurgeDeleted', { src: path });
       purged += response.count;
       hasMore = response.hasMore;

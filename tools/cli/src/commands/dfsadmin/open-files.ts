@@ -51,7 +51,7 @@ async function* pages(
 ): AsyncGenerator<OpenFilesBatchResponseProto[]> {
   const path = toAbsolutePath(parsePathUri(under).path, systems.default.workingDirectory);
   let id = 0;
-  for (let hasMore = true; hasMore; ) {
+  for (let hasMore = true; hasMore;) {
     const page = await namenodes.call('listOpenFiles', { id, types, path });
     yield page.entries;
     id = page.entries.at(-1)?.id ?? id;

@@ -18,7 +18,7 @@ export async function checkKms(admin: DfsAdminClient, client: ClientConfig, cloc
   let timer = clock.setTimer(TIMEOUT_MS, () => admin.close());
   try {
     providerUri = (await admin.namenodes.call('getServerDefaults', {})).serverDefaults.keyProviderUri;
-    for (let hasMore = true; hasMore; ) {
+    for (let hasMore = true; hasMore;) {
       const page = await admin.namenodes.call('listEncryptionZones', { id: zones.at(-1)?.id ?? 0 });
       for (const zone of page.zones) zones.push(zone);
       hasMore = page.hasMore && page.zones.length > 0;

@@ -15,7 +15,7 @@ export async function listCorruptBlocks(
   json: boolean,
 ): Promise<number> {
   const found: string[] = [];
-  for (let cookie = '0'; ; ) {
+  for (let cookie = '0'; ;) {
     const text = await fetchPage(cookie);
     const lines = text.split('\n').filter((line) => /^blk_-?\d+\t/.test(line));
     if (!json && found.length === 0 && lines.length > 0) {

@@ -109,7 +109,7 @@ async function runFsck(args: readonly string[], context: CommandContext, isRepea
  * @param isExpected also wait while that one is still active, because it may not have begun its transfer yet
  */
 async function hasFailedOver(used: URL, urlOfActive: () => Promise<URL>, isExpected: boolean): Promise<boolean> {
-  for (const endMs = systemClock.monotonicMs() + FAILOVER_MS; systemClock.monotonicMs() < endMs; ) {
+  for (const endMs = systemClock.monotonicMs() + FAILOVER_MS; systemClock.monotonicMs() < endMs;) {
     try {
       if ((await urlOfActive()).host !== used.host) return true;
       if (!isExpected) return false;

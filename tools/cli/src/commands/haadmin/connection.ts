@@ -93,7 +93,7 @@ export class RaftGroupAdminClient {
   /** Sends a command to the leader, whichever member that is. Throws FailureError. */
   async order(method: 'transfer' | 'remove', member: string): Promise<void> {
     const deadlineMs = systemClock.monotonicMs() + TIMEOUT_MS;
-    for (let rpc = ''; ; ) {
+    for (let rpc = ''; ;) {
       try {
         const to = rpc === '' ? (this.services[0]?.rpc ?? '') : rpc;
         const { leaderRpc } = await this.group(to, method, { member });

@@ -94,7 +94,7 @@ const VERBS: Readonly<Record<string, AdminVerb>> = {
 
 async function listZones({ namenodes }: DfsAdminClient): Promise<AdminVerbOutput> {
   const json: { path: string; keyName: string }[] = [];
-  for (let id = 0, hasNextPage = true; hasNextPage; ) {
+  for (let id = 0, hasNextPage = true; hasNextPage;) {
     const { zones, hasMore } = await namenodes.call('listEncryptionZones', { id });
     for (const { path, keyName } of zones) json.push({ path, keyName });
     [id, hasNextPage] = [zones.at(-1)?.id ?? id, hasMore && zones.length > 0];
@@ -160,7 +160,7 @@ const FAILURES =
 
 async function listReencryptions({ namenodes }: DfsAdminClient): Promise<AdminVerbOutput> {
   const all: ZoneReencryptionStatusProto[] = [];
-  for (let hasNextPage = true; hasNextPage; ) {
+  for (let hasNextPage = true; hasNextPage;) {
     const { statuses, hasMore } = await namenodes.call('listReencryptionStatus', { id: all.at(-1)?.id ?? 0 });
     for (const status of statuses) all.push(status);
     hasNextPage = hasMore && statuses.length > 0;

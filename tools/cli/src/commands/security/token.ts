@@ -86,7 +86,7 @@ const ACTIONS: Readonly<Record<string, Action>> = {
   },
   async list(user, _options, admin) {
     const all = [];
-    for (let startAfter: number | undefined = 0; startAfter !== undefined; ) {
+    for (let startAfter: number | undefined = 0; startAfter !== undefined;) {
       const page: RfsListTokensResponseProto = await admin.namenodes.call('rfsListTokens', { user, startAfter });
       for (const { issueDateMs, expiryMs, maxDateMs, ...names } of page.tokens) {
         all.push({ ...names, issueDate: dateOf(issueDateMs), expiry: dateOf(expiryMs), maxDate: dateOf(maxDateMs) });

@@ -2,7 +2,7 @@
 import { afterEach } from 'node:test';
 
 afterEach((test) => {
-  // The types of Node.js 20 lack `passed`.
+  // A suite has no result of its own.
   if (!('passed' in test) || test.passed) return;
   process.stdout.write(`\n${test.name}\n`);
   process.exit(1);

@@ -40,7 +40,7 @@ export function findImportCycles({ files, packages }: Project): Finding[] {
 
 /** Removes the files from which no cycle can be reached, because a search from each file takes seconds. */
 function removeAcyclicFiles(next: Map<string, string[]>): void {
-  for (let before = Number.POSITIVE_INFINITY; next.size < before; ) {
+  for (let before = Number.POSITIVE_INFINITY; next.size < before;) {
     before = next.size;
     for (const [path, imports] of next) if (!imports.some((each) => next.has(each))) next.delete(path);
   }
@@ -63,7 +63,7 @@ function wayBack(start: string, next: ReadonlyMap<string, readonly string[]>): s
 
 function chain(last: string, start: string, predecessors: ReadonlyMap<string, string>): string[] {
   const way = [last];
-  for (let at = last; at !== start; ) {
+  for (let at = last; at !== start;) {
     at = predecessors.get(at) as string;
     way.unshift(at);
   }

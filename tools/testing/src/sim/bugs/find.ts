@@ -1,12 +1,18 @@
-import { register } from 'node:module';
+import { registerHooks } from 'node:module';
 import { commandOf } from '../command-line.js';
 import type { SimOptions } from '../options.js';
 import type { PlantedBug } from './planted-bug.js';
 import { type BugSearchResult, type BugSearchTarget, searchForBug } from './search.js';
-import { ACTIVE_BUG } from './source-patches.js';
+import { ACTIVE_BUG, withPlantedBugs } from './source-patches.js';
 
-// No module with a planted bug may be loaded before this one.
-register('./loader.js', import.meta.url);
+// Plants the bugs while modules are loaded, so the product has no switches for them. No such module may be loaded before this one.
+registerHooks({
+  load(url, context, next) {
+    const loaded = next(url, context);
+    if (loaded.format !== 'module') return loaded;
+    return { ...loaded, source: withPlantedBugs(url, Buffer.from(loaded.source as Uint8Array).toString()) };
+  },
+});
 const { drawSimPlan } = await import('../plan.js');
 const { runSimulation } = await import('../simulate.js');
 export const { PLANTED_BUGS } = await import('./planted-bugs.js');

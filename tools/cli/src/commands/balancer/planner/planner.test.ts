@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type DatanodeStorageReportProto, StorageTypeProto } from '@rfs/protocol/messages';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type BalancerDatanode,
   type BalancerSourceNode,
@@ -203,7 +203,7 @@ test("the balancer respects each datanode's limit of concurrent moves, and backs
   assert.equal(moves.underWay, 1);
 });
 
-test('a plan never gives more than a datanode’s surplus, nor more than fits on the target', () => {
+test('a plan never gives more than a datanode’s surplus, nor more than fits on the target', async () => {
   const disk = fc.record({
     capacity: fc.integer({ min: 1, max: 1000 }),
     share: fc.double({ min: 0, max: 1, noNaN: true }),
@@ -212,7 +212,7 @@ test('a plan never gives more than a datanode’s surplus, nor more than fits on
     minLength: 1,
     maxLength: 12,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(datanodes, fc.integer({ min: 1, max: 30 }), (all, threshold) => {
       const cluster = all.map(({ disk: { capacity, share }, rack }, i) =>
         datanode(`dn${i}`, rack, { capacity: capacity * GB, used: Math.floor(capacity * GB * share) }),
@@ -230,9 +230,9 @@ test('a plan never gives more than a datanode’s surplus, nor more than fits on
   );
 });
 
-test('moves of one iteration never move a block twice', () => {
+test('moves of one iteration never move a block twice', async () => {
   const nodes = Array.from({ length: 6 }, (_, i) => on(`dn${i}`, `/r${i % 3}`));
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.uniqueArray(fc.integer({ min: 0, max: 5 }), { minLength: 1, maxLength: 3 }), { maxLength: 40 }),
       (spread) => {

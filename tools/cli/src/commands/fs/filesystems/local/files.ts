@@ -112,8 +112,8 @@ export class LocalShellFileSystem implements ShellFileSystem {
   }
 
   async space(path: string): Promise<SpaceStatus> {
-    const { bsize, blocks, bfree, bavail } = await on(path, () => statfs(path));
-    return { capacityBytes: bsize * blocks, usedBytes: bsize * (blocks - bfree), remainingBytes: bsize * bavail };
+    const { frsize, blocks, bfree, bavail } = await on(path, () => statfs(path));
+    return { capacityBytes: frsize * blocks, usedBytes: frsize * (blocks - bfree), remainingBytes: frsize * bavail };
   }
 
   async replicaCounts(): Promise<number[]> {

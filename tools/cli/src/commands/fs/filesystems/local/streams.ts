@@ -77,7 +77,7 @@ export class LocalFileSink implements ByteSink {
   }
 
   async write(chunk: Uint8Array): Promise<void> {
-    for (let at = 0; at < chunk.length; ) {
+    for (let at = 0; at < chunk.length;) {
       const length = Math.min(chunk.length - at, PIECE_BYTES - this.filled);
       this.buffer.set(length === chunk.length ? chunk : chunk.subarray(at, at + length), this.filled);
       this.filled += length;
@@ -122,7 +122,7 @@ export class LocalFileSink implements ByteSink {
   }
 
   private async send(bytes: Buffer): Promise<void> {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const { bytesWritten } = await this.file.write(bytes, at, bytes.length - at);
       at += bytesWritten;
     }
@@ -162,7 +162,7 @@ export class ChecksumFile {
   }
 
   async add(bytes: Uint8Array): Promise<void> {
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const end = Math.min(bytes.length, at + CHUNK_BYTES - this.inChunk);
       this.crc = crc32(bytes.subarray(at, end), this.crc);
       this.inChunk += end - at;

@@ -64,7 +64,7 @@ export class WebHdfsShellFileSystem implements ShellFileSystem {
 
   async *list(path: string): AsyncGenerator<FileStatus, void> {
     const directory = path.endsWith('/') ? path : `${path}/`;
-    for (let startAfter: string | undefined; ; ) {
+    for (let startAfter: string | undefined; ;) {
       const { DirectoryListing } = await this.calls.json<Listing>('GET', 'LISTSTATUS_BATCH', path, { startAfter });
       const entries = DirectoryListing.partialListing.FileStatuses.FileStatus;
       for (const entry of entries) {
