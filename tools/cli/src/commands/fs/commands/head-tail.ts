@@ -14,12 +14,16 @@ abstract class OneFile extends FsShellCommand {
     return [await resolvePathItem(this.shell.systems, arg)];
   }
 
-  /** Writes a part of the file to standard output. Returns the number of bytes. */
-  protected async show(item: PathItem, options: OpenOptions): Promise<number> {
+  /**
+   * Writes a part of the file to standard output. Returns the number of bytes.
+   * @param isOtherFile is asked once the first bytes have been read. If it is true, nothing is written
+   */
+  protected async show(item: PathItem, options: OpenOptions, isOtherFile?: () => Promise<boolean>): Promise<number> {
     let shown = 0;
     const source = await item.files.open(item.path, options);
     try {
       for await (const chunk of source) {
+        if (shown === 0 && (await isOtherFile?.())) break;
         await this.shell.out.bytes(chunk);
         shown += chunk.length;
       }
@@ -77,9 +81,16 @@ export class TailCommand extends OneFile {
     const followedId = item.existing().fileId;
     const { lengthBytes, fileId } = await item.refresh();
     const from = offset === undefined ? Math.max(0, lengthBytes - SHOWN_BYTES) : fileId === followedId ? offset : 0;
-    // The status of an open file may lack flushed bytes, so only a read shows whether the file was truncated.
-    if (from > lengthBytes && !(await hasByteAt(item, from - 1))) return lengthBytes;
-    return from + (await this.show(item, { fromByte: from }));
+    // Another file may take the name before the read. The next call then shows that one from its start.
+    const isOtherFile = async () => this.shouldFollow && (await item.files.status(item.path))?.fileId !== fileId;
+    try {
+      // The status of an open file may lack flushed bytes, so only a read shows whether the file was truncated.
+      if (from > lengthBytes && !(await hasByteAt(item, from - 1))) return lengthBytes;
+      return from + (await this.show(item, { fromByte: from }, isOtherFile));
+    } catch (error) {
+      if (await isOtherFile()) return from;
+      throw error;
+    }
   }
 }
 
