@@ -68,7 +68,11 @@ export class ProgressChecker {
     const sinceMs = cluster.scheduler.nowMs - (this.unavailableMs.get(machine) ?? Number.NEGATIVE_INFINITY);
     if (sinceMs > NOTICE_HEARTBEATS * blockManagerConfigOf(cluster.plan.settings).heartbeatIntervalMs) return false;
     const known = leader?.blocks.datanodes.get(machine.uuid ?? '');
-    return !known?.inService || !known.storages.some((each) => each.accepts(each.type, plan.blockBytes));
+    if (leader === undefined || !known?.inService) return true;
+    // A start lasts until the registration: the ports are open while the datanode still scans its volumes.
+    const registeredAgoMs = cluster.leader()!.running!.process.monotonicMs() - known.registeredMs;
+    const isStarting = registeredAgoMs > cluster.scheduler.nowMs - machine.startedMs;
+    return isStarting || !known.storages.some((each) => each.accepts(each.type, plan.blockBytes));
   }
 
   /** Records trouble that `observe` cannot see. A process is that of a client. */

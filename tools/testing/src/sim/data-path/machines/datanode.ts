@@ -40,6 +40,8 @@ export class DatanodeMachine implements ListedDatanode {
   readonly flipped = new Set<SimInode>();
   /** How often the program has been started. */
   starts = 0;
+  /** When it was last started. */
+  startedMs = 0;
   private readonly site: SimSite;
   private readonly readConfig: () => Config;
   private readonly random: Random;
@@ -100,6 +102,7 @@ export class DatanodeMachine implements ListedDatanode {
     if (this.program !== undefined) return;
     const { site, host, log } = this;
     const program: Program = { threads: [] };
+    this.startedMs = site.scheduler.nowMs;
     const random = this.random.fork(`start ${++this.starts}`);
     const files = new SimOpenFiles(site.scheduler, random.fork('files'), this.disks, `boot ${this.boots}`);
     const newThread = (): SimThread => {
