@@ -30,8 +30,8 @@ jobs:
       TIER: ${{ inputs.tier || 'ci' }}
       PART: ${{ inputs.part }}
     container:
-      # .ci/run installs Debian's packages.
-      image: node:26-bookworm
+      # .ci/run installs Debian's packages. The steps below install the other toolchains.
+      image: gcc:16
       # The tests mount with FUSE and make network namespaces. Without an init process, killed daemons stay as zombies.
       options: --privileged --init
     steps:
@@ -40,6 +40,26 @@ jobs:
           persist-credentials: false
           # The upgrade test builds an earlier release from its commit.
           fetch-depth: 0
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 26
+          package-manager-cache: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          # The last one is the default. Old clients need the other.
+          java-version: |
+            17
+            25
+      - name: Install Maven
+        env:
+          VERSION: 3.10.3
+        run: |
+          curl -fsS "https://repo.maven.apache.org/maven2/org/apache/maven/apache-maven/$VERSION/apache-maven-$VERSION-bin.tar.gz" | tar -xzC /opt
+          echo "/opt/apache-maven-$VERSION/bin" >> "$GITHUB_PATH"
+      # setup-python has no builds for Debian. uv reads .python-version.
+      - uses: astral-sh/setup-uv@v7
+      - run: uv python install --default && uv python dir --bin >> "$GITHUB_PATH"
       - uses: actions/setup-go@v6
         with:
           go-version-file: tools/testing/compat/tikv-standin/go.mod

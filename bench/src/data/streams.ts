@@ -39,7 +39,7 @@ const options = parseOptions({
 });
 const JAVA = resolve(import.meta.dirname, '../../java/Streams.java');
 /** tools/testing/clients/native/go_hdfs.sh installs it. */
-const GO = join(homedir(), '.cache/rfs-clients/go/hdfs');
+const GO = join(homedir(), '.cache/rfs-clients/go-hdfs-2.14.0/hdfs');
 const DIRECTORY = '/streams';
 const MB = 1024 * 1024;
 /** The files of our own load have one block, and this is the usual size. */

@@ -8,7 +8,7 @@ const COMPAT = resolve(import.meta.dirname, '../../../tools/testing/compat');
 /** Without datanodes the script does not wait for the namenode, and a JVM on one busy core starts slowly. */
 const START_MS = 240_000;
 
-/** Starts a real Apache HDFS with its native library, as production clusters run it. Needs Java 17 and Maven. */
+/** Starts a real Apache HDFS with its native library, as production clusters run it. Needs Java 25 and Maven. */
 export async function startApache(options: BenchmarkedSystemOptions, mode = 'apache'): Promise<BenchmarkedSystem> {
   const script = join(COMPAT, 'apache.sh');
   const properties = Object.entries({ ...APACHE_MODES.get(mode), ...options.properties }).map(

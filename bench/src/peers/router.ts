@@ -12,7 +12,7 @@ import type { QuorumDaemon } from './quorum.js';
 /** Writes the settings of a Router. */
 const SETTINGS = resolve(import.meta.dirname, '../../../tools/testing/clients/hadoop/router/settings.py');
 /** tools/testing/clients/hadoop/router.sh fetches these. */
-const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-clients'), 'router/lib/*');
+const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-clients'), 'router-3.4.3/lib/*');
 /** The Router reads its mount table and asks the namenodes for their roles once a second. */
 const SETTLE_MS = 3000;
 

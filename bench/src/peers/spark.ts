@@ -1,7 +1,7 @@
 import { resolve } from 'node:path';
 import { runProgram } from './processes.js';
 
-const SPARK = '3.5.9';
+const SPARK = '4.3.0';
 const VENV = resolve(import.meta.dirname, '../../../tools/testing/clients/venv.sh');
 
 /** The path of a Python that has PySpark. The first call installs it. */

@@ -29,7 +29,7 @@ const options = parseOptions({
 });
 const STREAMS = 16;
 const CONTENT = systemRandom().bytes(options.kilobytes * 1024);
-const DISTCP = 'org.apache.hadoop:hadoop-distcp:3.4.1';
+const DISTCP = 'org.apache.hadoop:hadoop-distcp:3.4.3';
 const [DISTCP_TITLE, MIRROR_TITLE] = ['DistCp -diff', 'rfs mirror'];
 const JARS = join(process.env.RFS_CLIENTS_CACHE ?? join(homedir(), '.cache/rfs-clients'), 'jars');
 
@@ -58,7 +58,7 @@ async function measure(from: BenchmarkedSystem, to: BenchmarkedSystem, scratch: 
   const root = `/${from.name}-${to.name}`;
   const original = `hdfs://${from.rpc}${root}/source`;
   const copyBy = (tool: string): string => `hdfs://${to.rpc}${root}/${tool}`;
-  const classes = `${await hadoopClassPath(from.conf)}:${JARS}/hadoop-distcp-3.4.1.jar`;
+  const classes = `${await hadoopClassPath(from.conf)}:${JARS}/hadoop-distcp-3.4.3.jar`;
   const mirror = (...words: string[]) =>
     runProgram(process.execPath, [RFS_PROGRAM_PATH, 'mirror', ...words, original, copyBy('mirror')]);
   const distCp = (...words: string[]) => {

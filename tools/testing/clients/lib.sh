@@ -189,11 +189,18 @@ archive_from_maven() {
 hadoop_client() {
   case $1 in
     presto) with_dependencies com.facebook.presto.hadoop:hadoop-apache2:2.7.4-12 org.slf4j:slf4j-nop:1.7.36 ;;
-    # Later versions need a newer Java than 17.
-    trino) with_dependencies io.trino.hadoop:hadoop-apache:3.3.5-1 org.slf4j:slf4j-nop:1.7.36 ;;
+    trino) with_dependencies io.trino.hadoop:hadoop-apache:3.4.3-1 org.slf4j:slf4j-nop:1.7.36 ;;
     2.*) with_dependencies "org.apache.hadoop:hadoop-common:$1" "org.apache.hadoop:hadoop-hdfs-client:$1" ;;
     *) with_dependencies "org.apache.hadoop:hadoop-client-api:$1" "org.apache.hadoop:hadoop-client-runtime:$1" ;;
   esac
+}
+
+# go_client: installs the command line tool of colinmarc/hdfs, and prints its path. GO_HDFS chooses another version.
+go_client() {
+  local version=${GO_HDFS:-2.14.0} directory
+  directory=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/go-hdfs-$version
+  [ -x "$directory/hdfs" ] || GOBIN=$directory go install "github.com/colinmarc/hdfs/v2/cmd/hdfs@v$version" || return 1
+  echo "$directory/hdfs"
 }
 
 # from_npm NAME@VERSION...: installs packages without their scripts, and prints the directory that has their node_modules
@@ -327,7 +334,7 @@ run_tests() {
   ok "$1: $(tail -n 1 "$work/tests")"
 }
 
-# The class path of Hadoop 3.4.1's clients. The first call fetches the jars.
+# The class path of Hadoop 3.4.3's clients. The first call fetches the jars.
 jars() { local cache; cache=$("$compat/setup.sh"); echo "$CONF:$cache/conf:$cache/lib/*"; }
 
 # use_libhadoop: Java programs load Hadoop's native library from now on. Short-circuit reads need it.
@@ -341,11 +348,23 @@ use_libhadoop() {
 # Maven ends with colour codes and no line break, which would hide the "ok" of the next check.
 maven() { mkdir -p "$HOME/.m2"; flock "$HOME/.m2/rfs.lock" mvn -q -B "$@" >&2 && echo >&2; }
 
-# Options for a Java process that lives for a short time, and those that Hadoop needs on Java 17.
+# Options for a Java process that lives for a short time, and those that Hadoop needs since Java 17.
 SMALL_JVM=(-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:-UsePerfData
   --add-opens=java.base/java.lang=ALL-UNNAMED --add-opens=java.base/java.util=ALL-UNNAMED)
 
-java_home() { echo "${JAVA_HOME:-$(dirname "$(dirname "$(readlink -f "$(command -v java)")")")}"; }
+# java_home [PROGRAM [VERSION]]: prints the directory of the JDK that ../compat/java-home.sh chooses
+java_home() { "$compat/java-home.sh" "$@"; }
+
+# use_java_for PROGRAM [VERSION]: all Java processes run on that program's JDK from now on
+use_java_for() { JAVA_HOME=$(java_home "$@"); export JAVA_HOME PATH=$JAVA_HOME/bin:$PATH; }
+
+# use_spark VERSION: installs that PySpark, and switches to its JDK. Sets python.
+use_spark() {
+  python=$("$clients/venv.sh" "spark-$1" "pyspark==$1")
+  # Workers must have the same version of Python as the driver.
+  export PYSPARK_PYTHON=$python
+  use_java_for spark "$1"
+}
 
 # hadoop CLASS ARGUMENTS...: runs a Hadoop class with the cluster's configuration
 # shellcheck disable=SC2086 # a list of options

@@ -5,14 +5,16 @@ set -euo pipefail
 name=$1; shift
 cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}
 directory=$cache/$name
-wanted="$*"
+# h5py and PyIceberg have no builds for a later Python than that of .python-version. pyenv reads the file in the current directory.
+python=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && "python$(< .python-version)" -c 'import sys; print(sys.executable)')
+wanted="$python $*"
 mkdir -p "$cache"
 # Two scripts may ask for the same environment at the same time.
 exec 9> "$directory.lock"
 flock 9
 if [ "$(cat "$directory/requirements" 2>/dev/null)" != "$wanted" ]; then
   rm -rf "$directory"
-  python3 -m venv "$directory" >&2
+  "$python" -m venv "$directory" >&2
   "$directory/bin/pip" install --quiet --no-input "$@" >&2
   echo "$wanted" > "$directory/requirements"
 fi

@@ -1,6 +1,6 @@
 #!/bin/bash
 # apache.sh up DIR [DATANODES] [NAME=VALUE...] | down DIR | client DIR CLASS ARGS...
-# A real Apache HDFS 3.4.1 on loopback, to measure and compare with. `up` prints hdfs=... http=...;
+# A real Apache HDFS 3.4.3 on loopback, to measure and compare with. `up` prints hdfs=... http=...;
 # `client` runs a Hadoop class with its configuration, e.g. org.apache.hadoop.fs.FsShell -ls /.
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd); verb=$1; dir=$2; shift 2

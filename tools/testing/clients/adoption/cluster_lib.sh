@@ -8,8 +8,8 @@ shift
 [ "${1:-}" != secure ] || { secure=$work/secure; shift; }
 use_hadoop "$version" ${secure:+"org.apache.hadoop:hadoop-kms:$version" org.slf4j:jul-to-slf4j:1.7.36 io.dropwizard.metrics:metrics-core:3.2.4}
 CONF=$work/client
-java=java
-[[ $version == 3.[3-9].* ]] || java="$(from_conda java-8 openjdk=8)/java -Xverify:none -XX:+IgnoreUnrecognizedVMOptions"
+java=$(java_home hadoop-cluster "$version")/bin/java
+[[ $version == 3.[3-9].* ]] || java+=' -Xverify:none -XX:+IgnoreUnrecognizedVMOptions'
 
 # After the downloads, the script begins again in a network namespace, so that no other machine can reach the daemons.
 if [ -z "${OWN_NETWORK:-}" ]; then

@@ -3,11 +3,12 @@ declare -A pids=()
 printf '%s\n' log4j.rootLogger=WARN,out log4j.appender.out=org.apache.log4j.ConsoleAppender \
   log4j.appender.out.layout=org.apache.log4j.SimpleLayout > "$work/log4j.properties"
 
-# use_hadoop VERSION [GROUP:NAME:VERSION...]: `apache` runs this version from now on instead of 3.4.1, with these further jars
+# use_hadoop VERSION [GROUP:NAME:VERSION...]: `apache` runs this version from now on instead of 3.4.3, with these further jars
 apache_jars=
 use_hadoop() {
   # tools/testing/compat has this version, with the Jackson that it needs.
-  [ "$*" != 3.4.1 ] || return 0
+  [ "$*" != 3.4.3 ] || return 0
+  use_java_for hadoop "$1"
   # The jars of some versions lack the pages that their daemons look for.
   mkdir -p "$work"/pages/webapps/{hdfs,datanode,journal,static}
   local parts=(common hdfs)

@@ -3,7 +3,7 @@
 # under HBase, which has its logs open. Then HBase is killed, the datanodes are exchanged, and no row may be missing.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 spark=$1 version=$2 journal_nodes=1
-python=$("$clients/venv.sh" "spark-$spark" "pyspark==$spark")
+use_spark "$spark"
 source "$here/ha_lib.sh"
 "$rfs" fs -mkdir /hbase
 "$rfs" fs -chown alice /hbase

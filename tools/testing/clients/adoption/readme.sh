@@ -2,7 +2,7 @@
 # readme.sh VERSION: runs the README's example with that version of Spark, curl and fsck. Only its port is replaced.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java curl
-python=$("$clients/venv.sh" "spark-$1" "pyspark==$1")
+use_spark "$1"
 cd "$project"
 # The shell that the first line opens reads the other lines from the same input, as it would from a terminal.
 code_of README.md sh 'Use it like HDFS' | sed "s/9870/$(free_port)/" |

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the examples of the guides for new users as they are written: common file tasks and Python.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-python=$("$clients/venv.sh" python-guide pyarrow==26.0.1 fsspec==2026.9.0 requests==2.34.2 'dask[dataframe]==2026.11.0')
+python=$("$clients/venv.sh" python-guide pyarrow==27.0.0 fsspec==2027.1.0 requests==2.34.2 'dask[dataframe]==2027.1.0')
 UP_OPTIONS=--no-flight start_cluster 3
 cd "$work"
 echo a,b > report.csv

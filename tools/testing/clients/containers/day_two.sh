@@ -64,7 +64,7 @@ clients_unharmed() {
 }
 
 start_clients() {
-  local jars; jars=$("$("$clients/venv.sh" spark-3.5.9 pyspark==3.5.9)" -c 'import pyspark; print(pyspark.__path__[0])')/jars
+  local jars; jars=$("$("$clients/venv.sh" spark-4.3.0 pyspark==4.3.0)" -c 'import pyspark; print(pyspark.__path__[0])')/jars
   mkdir -m 755 "$work/client"
   # The links of Debian's JDK include some that lead nowhere.
   cp -rL "$(dirname "$(dirname "$(realpath "$(command -v javac)")")")"/{bin,lib,conf} "$work/client" 2> /dev/null || true

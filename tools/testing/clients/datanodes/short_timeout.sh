@@ -2,7 +2,7 @@
 # Hadoop's client and the datanodes share a site file with a socket timeout of 10 s. Each datanode of an open pipeline in
 # turn freezes, and then has a disk that stalls for 25 s. No writer fails, and no healthy datanode is dropped.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-gcc -shared -fPIC -O1 -o "$work/faulty_disk.so" "$clients/disks/faulty_disk.c" -ldl
+gcc -std=c23 -shared -fPIC -O1 -o "$work/faulty_disk.so" "$clients/disks/faulty_disk.c" -ldl
 # The namenode names no silent datanode, so only the timeouts end a wait.
 start_cluster 0 dfs.replication=3 dfs.client.socket-timeout=10000 dfs.namenode.stale.datanode.interval=600000
 printf -- -------- > "$work/disks"

@@ -5,7 +5,7 @@
 # after Puts over S3, and while it replays its write-ahead log.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need gcc
-gcc -shared -fPIC -O1 -o "$work/record_disk.so" "$here/record_disk.c" -ldl
+gcc -std=c23 -shared -fPIC -O1 -o "$work/record_disk.so" "$here/record_disk.c" -ldl
 # The images are thousands of short-lived files, so they are created in memory if there is enough.
 [ ! -w /dev/shm ] || images=$(mktemp -d /dev/shm/rfs-images-XXXXXX)
 cleanup() { [ -n "${failed:-}" ] && echo "kept ${images:-$work}, $work" >&2 || rm -rf "${images:-}"; }

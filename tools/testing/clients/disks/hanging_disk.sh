@@ -2,7 +2,7 @@
 # A disk hangs while the datanode writes a block of Hadoop's client. The client goes on with the other
 # datanode, and the datanode goes on with its other disk.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-gcc -shared -fPIC -O1 -o "$work/faulty_disk.so" "$here/faulty_disk.c" -ldl
+gcc -std=c23 -shared -fPIC -O1 -o "$work/faulty_disk.so" "$here/faulty_disk.c" -ldl
 start_cluster 1 dfs.replication=2 dfs.heartbeat.interval=500ms
 printf -- -------- > "$work/disks"
 http=127.0.0.1:$(free_port)

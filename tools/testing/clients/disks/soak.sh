@@ -5,5 +5,5 @@
 # leaks.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need gcc
-gcc -shared -fPIC -O1 -o "$work/faulty_disk.so" "$here/faulty_disk.c" -ldl
+gcc -std=c23 -shared -fPIC -O1 -o "$work/faulty_disk.so" "$here/faulty_disk.c" -ldl
 node "$project/tools/testing/dist/soak/main.js" "${1:-1}" "$work/faulty_disk.so" "$work" "${2:-1}"

@@ -4,6 +4,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java mvn
 version=$1
+use_java_for hadoop "$version"
 client=$(hadoop_client "$version")
 UP_OPTIONS="--namenodes 3 --no-flight"
 # A pause of the standby or a busy machine must not cause an election.

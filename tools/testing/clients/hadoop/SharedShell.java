@@ -20,7 +20,7 @@ import org.apache.hadoop.util.ToolRunner;
  * SharedShell OUT ERR: runs Hadoop's command-line tools in one JVM. A request on the standard input is the tool's class, a
  * configuration directory, a user, the number of arguments and the arguments, each followed by NUL. "-" stands for the directory in
  * the class path, and for the JVM's user. The tool's output goes to the two files, and the response is a line with its exit code.
- * A tool that asks a question reads "y".
+ * A tool that asks a question reads "y". All tools but FsShell call System.exit, so they need -Djava.security.manager=allow.
  */
 @SuppressWarnings("removal")
 public class SharedShell {
@@ -36,7 +36,8 @@ public class SharedShell {
   public static void main(String[] files) throws Exception {
     Scanner requests = new Scanner(System.in, StandardCharsets.UTF_8).useDelimiter("\0");
     PrintStream responses = System.out, errors = System.err;
-    System.setSecurityManager(new SecurityManager() {
+    boolean interceptsExit = "allow".equals(System.getProperty("java.security.manager"));
+    if (interceptsExit) System.setSecurityManager(new SecurityManager() {
       @Override public void checkPermission(Permission permission) {}
       @Override public void checkPermission(Permission permission, Object context) {}
       @Override public void checkExit(int code) { throw new Exit(code); }
@@ -62,7 +63,7 @@ public class SharedShell {
       }
       responses.println(code & 0xff);
     }
-    System.setSecurityManager(null);
+    if (interceptsExit) System.setSecurityManager(null);
     System.exit(0);
   }
 

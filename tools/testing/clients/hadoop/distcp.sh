@@ -2,7 +2,7 @@
 # Hadoop's DistCp between Apache HDFS and rfs, in both directions: a tree, the changes since then, attributes, and
 # checksums, which must be the same in both filesystems.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-jar=$(from_maven org.apache.hadoop:hadoop-distcp:3.4.1)
+jar=$(from_maven org.apache.hadoop:hadoop-distcp:3.4.3)
 
 apache=$work/apache
 cleanup() { "$compat/apache.sh" down "$apache"; }

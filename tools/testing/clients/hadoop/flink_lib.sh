@@ -4,14 +4,15 @@ flink=
 
 # start_flink VERSION [FILE]: starts the job, whose standard output goes to flink.out
 start_flink() {
-  local cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/flink-$1
+  local cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/flink-$1 jdk
+  jdk=$(java_home flink "$1")
   [ -d "$cache/lib" ] || {
     mkdir -p "$cache"
     maven -f "$clients/hadoop/flink/pom.xml" -Dflink="$1" dependency:copy-dependencies -DoutputDirectory="$cache/new"
     mv "$cache/new" "$cache/lib"
   }
-  javac -cp "$cache/lib/*" -d flink-classes "$clients/hadoop/flink/Numbers.java"
-  java -Xmx1g -XX:TieredStopAtLevel=1 -cp "flink-classes:$cache/lib/*:$(jars)" Numbers "$HDFS/flink" $NUMBER_COUNT "${@:2}" \
+  "$jdk/bin/javac" -cp "$cache/lib/*" -d flink-classes "$clients/hadoop/flink/Numbers.java"
+  "$jdk/bin/java" -Xmx1g -XX:TieredStopAtLevel=1 -cp "flink-classes:$cache/lib/*:$(jars)" Numbers "$HDFS/flink" $NUMBER_COUNT "${@:2}" \
     2> flink.log > flink.out &
   flink=$!
 }

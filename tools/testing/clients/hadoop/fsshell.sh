@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Hadoop 3.4.1's own shell: copies a gigabyte to rfs and back with replication 3 and blocks of 64 MB, uses unusual
+# Hadoop 3.4.3's own shell: copies a gigabyte to rfs and back with replication 3 and blocks of 64 MB, uses unusual
 # names, and prints its report.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 start_cluster 3 dfs.blocksize=67108864

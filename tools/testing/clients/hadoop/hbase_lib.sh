@@ -7,6 +7,7 @@ cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/hbase-$version
     -DoutputDirectory="$cache/new"
   mv "$cache/new" "$cache/lib"
 }
+hbase_jdk=$(java_home hbase "$version")
 info_port=$(free_port)
 mkdir classes
 {
@@ -31,12 +32,12 @@ SETTINGS
 } > classes/hbase-site.xml
 printf '%s\n' log4j.rootLogger=INFO,out log4j.appender.out=org.apache.log4j.ConsoleAppender \
   log4j.appender.out.target=System.err log4j.appender.out.layout=org.apache.log4j.SimpleLayout > classes/log4j.properties
-javac -cp "$cache/lib/*" -d classes "$clients/hadoop/hbase/Rows.java"
+"$hbase_jdk/bin/javac" -cp "$cache/lib/*" -d classes "$clients/hadoop/hbase/Rows.java"
 opened=()
 for package in lang lang.reflect net nio util util.concurrent; do opened+=(--add-opens "java.base/java.$package=ALL-UNNAMED"); done
 opened+=(--add-opens java.base/sun.nio.ch=ALL-UNNAMED --add-opens java.base/jdk.internal.ref=ALL-UNNAMED)
 opened+=(--add-exports java.base/jdk.internal.misc=ALL-UNNAMED)
-java=(java -Xmx1g -XX:TieredStopAtLevel=1 "${opened[@]}" ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} -cp "classes:$HADOOP_CONF_DIR:$cache/lib/*")
+java=("$hbase_jdk/bin/java" -Xmx1g -XX:TieredStopAtLevel=1 "${opened[@]}" ${KRB5_CONFIG:+"-Djava.security.krb5.conf=$KRB5_CONFIG"} -cp "classes:$HADOOP_CONF_DIR:$cache/lib/*")
 
 hbase=
 kill_hbase() { [ -z "$hbase" ] || { kill -9 "$hbase" && wait "$hbase"; } 2> /dev/null || true; }

@@ -10,7 +10,7 @@ hive_jars=$(WITHOUT_GROUPS='org.pac4j org.opensaml org.apache.hbase org.pentaho'
   org.apache.hive:hive-service:4.0.1 org.apache.tez:tez-{dag,mapreduce}:0.10.4 org.apache.hadoop:hadoop-{client,hdfs}:3.3.6)
 metastore=$(archive_from_maven org.apache.hive:hive-standalone-metastore-server:4.0.1:tar.gz:bin)
 trino=$(archive_from_maven io.trino:trino-server:476:tar.gz)
-java_25=$(from_conda java-25 openjdk=25)/java
+hive_jdk=$(java_home hive 4.0.1)
 metastore_port=$(free_port) hive_port=$(free_port) trino_port=$(free_port)
 
 # guide LANGUAGE HEADING: prints the guide's code, with the addresses and the directory of this run
@@ -39,7 +39,7 @@ start_hive() {
   add_properties Hive hive/hive-site.xml
   # These three jars contain other versions of classes that Hive needs.
   class_path=$(compgen -G "$hive_jars.jar" | grep -vE 'hadoop-client-api|HikariCP-java7|slf4j-reload4j' | sort | paste -sd:)
-  java=(java -Xmx900m "${SMALL_JVM[@]}" -DHADOOP_USER_NAME=hive "-Djava.io.tmpdir=$work/hive"
+  java=("$hive_jdk/bin/java" -Xmx900m "${SMALL_JVM[@]}" -DHADOOP_USER_NAME=hive "-Djava.io.tmpdir=$work/hive"
     --add-opens=java.base/{java.{net,nio,io,time},java.util.{concurrent,concurrent.atomic,regex},sun.nio.ch}"=ALL-UNNAMED"
     -cp "hive:$CONF:${hive_jars%/*}/hive-exec-4.0.1.jar:$class_path:$metastore/lib/*")
   start_server metastore "${java[@]}" org.apache.hadoop.hive.metastore.HiveMetaStore -p "$metastore_port"
@@ -53,7 +53,7 @@ start_trino() {
   printf '%s\n' "http-server.http.port=$trino_port" "discovery.uri=http://127.0.0.1:$trino_port" \
     node.{environment,id}=test node.{internal-address,bind-ip}=127.0.0.1 > etc/config.properties
   guide properties Trino > etc/catalog/hive.properties
-  start_server trino "$java_25" -Xmx1500m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m \
+  start_server trino java -Xmx1500m -XX:+UseG1GC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=256m \
     -Djdk.attach.allowAttachSelf=true --add-modules=jdk.incubator.vector --enable-native-access=ALL-UNNAMED \
     -DHADOOP_USER_NAME=trino "-Djava.io.tmpdir=$work/trino" -Dconfig=etc/config.properties -cp "$trino/lib/*" io.trino.server.TrinoServer
 }

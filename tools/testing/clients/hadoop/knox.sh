@@ -3,6 +3,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/servers_lib.sh"
 need java jar keytool mvn curl
+use_java_for knox 2.0.0
 knox_jars=$(WITHOUT_GROUPS=org.jetbrains.pty4j with_dependencies org.apache.knox:gateway-{server,service-{webhdfs,definitions}}:2.0.0 \
   org.apache.knox:gateway-provider-{ha,security-shiro,identity-assertion-pseudo}:2.0.0 \
   org.apache.knox:gateway-provider-rewrite{,-step-secure-query,-func-hostmap-static,-func-service-registry}:2.0.0)

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Apache's Router joins two clusters of rfs into one tree, and goes on when a leader dies.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/router
+cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/router-3.4.3
 [ -d "$cache/lib" ] || {
   mkdir -p "$cache"
   maven -f "$here/router/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$cache/new"

@@ -2,7 +2,7 @@
 # after start_cluster. The commands must run one at a time and without input, and keep the environment and directory of this moment.
 mkfifo "$work/shell.responses"
 # The JVM ends with this script, which holds its standard input.
-exec {shell_requests}> >(hadoop -Djava.security.manager=allow "$clients/hadoop/SharedShell.java" "$work"/shell.{out,err} > "$work/shell.responses")
+exec {shell_requests}> >(hadoop "$clients/hadoop/SharedShell.java" "$work"/shell.{out,err} > "$work/shell.responses")
 exec {shell_responses}< "$work/shell.responses"
 
 fs() {

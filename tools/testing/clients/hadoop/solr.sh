@@ -3,6 +3,7 @@
 # find every document, for which it recovers the lease of the log and replays it.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java mvn
+use_java_for solr 8.11.4
 jars=$(with_dependencies org.apache.solr:solr-core:8.11.4)
 start_with_standby_first
 cp -r "$here/solr" "$work"

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # spark.sh VERSION [hdfs|local|webhdfs|failover|secure|swebhdfs|striped|zone KMS]: Spark from PyPI, with its own Hadoop client, writes and reads with this
 # scheme. With failover it uses hdfs://nameservice, while the leader of three namenodes is killed again and again.
-# With local it uses short-circuit reads.
+# With local it uses short-circuit reads. This needs Spark 3: the libhadoop.so of ../../compat crashes the Hadoop 3.5 in Spark 4.3.
 # With secure and swebhdfs the cluster is closed, and the job has only a token.
 # With striped all files are erasure-coded on six datanodes, two of which die during the job.
 # With zone it works in an encryption zone, whose KMS is that of rfs or apache.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 version=$1
 scheme=${2:-hdfs}
-python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
+use_spark "$version"
 [ "$scheme" != failover ] || UP_OPTIONS="--namenodes 3"
 [[ $scheme != secure && $scheme != swebhdfs ]] || UP_OPTIONS=--secure
 [ "$scheme" != local ] || { UP_OPTIONS=--short-circuit; use_libhadoop; }
@@ -59,6 +59,6 @@ if [ "$scheme" = local ]; then
   same "$(total rfs_datanode_read_bytes_total)" 0 "Spark $version has opened $opens replicas directly, and no datanode has sent a byte"
 fi
 if [[ $scheme$TARGET =~ ^(hdfs|local|striped|zone)rfs$ ]]; then
-  python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2026.9.0 pyarrow==26.0.1 duckdb==2.0.0)
+  python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2027.1.0 pyarrow==27.0.0 duckdb==2.0.1)
   "$python" "$clients/web/flight_table.py" "$DESCRIPTION" "/spark/$version/parquet" "$work/as-read"
 fi

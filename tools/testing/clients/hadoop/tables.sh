@@ -3,9 +3,9 @@
 # user, while the leader of three namenodes is killed again and again.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java mvn
-python=$("$clients/venv.sh" spark-3.5.9 pyspark==3.5.9)
-formats=$(from_maven org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:1.10.1 io.delta:delta-{spark_2.12,storage}:3.3.2 \
-  org.apache.hudi:hudi-spark3.5-bundle_2.12:0.15.0)
+use_spark 3.5.10
+formats=$(from_maven org.apache.iceberg:iceberg-spark-runtime-3.5_2.12:1.12.0 io.delta:delta-{spark_2.12,storage}:3.3.3 \
+  org.apache.hudi:hudi-spark3.5-bundle_2.12:1.2.0)
 UP_OPTIONS="--namenodes 3 --no-flight"
 start_cluster 3 rfs.raft.election-timeout=2000 fs.trash.interval=60
 "$rfs" fs -mkdir -p /user/ann /tmp

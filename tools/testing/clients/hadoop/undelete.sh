@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Spark overwrites the wrong table. After a failover, -undelete brings it back with its ACLs and its erasure coding.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-python=$("$clients/venv.sh" spark-3.5.9 pyspark==3.5.9)
+use_spark 4.3.0
 UP_OPTIONS="--namenodes 3 --no-flight" start_cluster 3 rfs.delete.retention=1d rfs.delete.retention.min-free=0 \
   dfs.namenode.ec.system.default.policy=XOR-2-1-1024k
 cd "$work"

@@ -5,7 +5,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need gcc prometheus promtool
 # A datanode that has lost its only disk ends.
 daemons_may_exit=1
-gcc -shared -fPIC -O1 -o "$work/faulty_disk.so" "$clients/disks/faulty_disk.c" -ldl
+gcc -std=c23 -shared -fPIC -O1 -o "$work/faulty_disk.so" "$clients/disks/faulty_disk.c" -ldl
 rules=$project/docker/prometheus
 promtool check config "$rules/prometheus.yml" > "$work/config" || { cat "$work/config" >&2; wrong "the configuration of Prometheus"; }
 promtool test rules "$here/read_load.yml" >&2 || wrong "the alert for a namenode that reads saturate"

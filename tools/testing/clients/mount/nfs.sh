@@ -3,7 +3,7 @@
 # The gateway listens on all addresses and needs port 111. So the script runs as root in a network namespace of its own.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need ip nfs-cat unshare
-cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/nfs
+cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/nfs-3.4.3
 [ -d "$cache/lib" ] || {
   mkdir -p "$cache"
   maven -f "$here/nfs/pom.xml" dependency:copy-dependencies -DincludeScope=runtime -DoutputDirectory="$cache/new"

@@ -2,10 +2,8 @@
 # colinmarc/hdfs, a client library for Go, and its command line tool.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need go
-cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/go
-[ -x "$cache/hdfs" ] || GOBIN=$cache go install github.com/colinmarc/hdfs/v2/cmd/hdfs@v2.4.0
+hdfs=$(go_client)
 start_cluster 3
-hdfs=$cache/hdfs
 unset HADOOP_CONF_DIR
 export HADOOP_NAMENODE=${HDFS#hdfs://} HADOOP_USER_NAME
 HADOOP_USER_NAME=$(id -un)

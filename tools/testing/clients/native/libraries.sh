@@ -3,7 +3,7 @@
 # PyArrow uses libhdfs, and ClickHouse (chdb) has libhdfs3 inside.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need cargo cc java mvn
-python=$("$clients/venv.sh" native-libraries pyarrow==27.0.0 chdb==4.6.0 chdb-core==26.12.0 opendal==0.47.12 snakebite-py3==3.0.6)
+python=$("$clients/venv.sh" native-libraries pyarrow==27.0.0 chdb==4.6.0 chdb-core==26.12.0 opendal==0.48.0 snakebite-py3==3.0.6)
 JAVA_HOME=$(java_home); export JAVA_HOME
 
 # No registry has libhdfs compiled. The crate hdfs-sys has its sources.

@@ -3,7 +3,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 source "$here/machines_lib.sh"
 need openssl
-python=$("$clients/venv.sh" spark-3.5.9 pyspark==3.5.9)
+use_spark 4.3.0
 cleanup() { power_off_all; }
 
 # block STEP [NUMBER]: the first block of code in that step of the page, or the one with this number

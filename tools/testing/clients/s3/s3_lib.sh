@@ -28,5 +28,5 @@ signed_curl() {
     -u "$AWS_ACCESS_KEY_ID:$AWS_SECRET_ACCESS_KEY" "$@"
 }
 
-python_with_boto3() { "$clients/venv.sh" boto3 boto3==1.45.8; }
-python_with_tables() { "$clients/venv.sh" s3-tables pyarrow==27.0.0 deltalake==1.7.0 'pyiceberg[sql-sqlite]==0.12.0'; }
+python_with_boto3() { "$clients/venv.sh" boto3 boto3==1.45.15; }
+python_with_tables() { "$clients/venv.sh" s3-tables pyarrow==27.0.0 deltalake==1.8.0 'pyiceberg[sql-sqlite]==0.12.0'; }

@@ -2,9 +2,10 @@
 # Spark's everyday operations over s3a://, with the S3A of its own Hadoop.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/s3_lib.sh"
-version=3.5.9
-python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
-s3a=$(from_maven org.apache.hadoop:hadoop-aws:3.3.4 com.amazonaws:aws-java-sdk-bundle:1.12.262)
+version=4.3.0
+use_spark "$version"
+s3a=$(from_maven org.apache.hadoop:hadoop-aws:3.5.0 software.amazon.awssdk:bundle:2.35.4 \
+  software.amazon.s3.analyticsaccelerator:analyticsaccelerator-s3:1.3.1)
 start_s3 1
 "$rfs" fs -mkdir /lake
 export PYSPARK_SUBMIT_ARGS="--driver-class-path $s3a --conf spark.hadoop.fs.s3a.endpoint=$AWS_ENDPOINT_URL

@@ -24,7 +24,7 @@ write_table
 "$aws" s3 rm --recursive --only-show-errors s3://cli/table/
 same "$("$rfs" fs -ls -C /cli | xargs)" "/cli/moved /cli/piped" "aws s3 rm --recursive removes a table that was written over hdfs://"
 write_table
-"$("$clients/venv.sh" s3fs s3fs==2026.9.0)" - << 'END'
+"$("$clients/venv.sh" s3fs s3fs==2027.1.0)" - << 'END'
 import s3fs, urllib.request
 fs = s3fs.S3FileSystem()
 assert urllib.request.urlopen(fs.url("cli/moved/with space")).read() == b"with space\n"

@@ -53,7 +53,7 @@ done << END
 END
 
 "$rfs" crypto -createZone -keyName sales -path /copy > /dev/null
-distcp=$(from_maven org.apache.hadoop:hadoop-distcp:3.4.1)
+distcp=$(from_maven org.apache.hadoop:hadoop-distcp:3.4.3)
 java -Xmx600m -cp "$(jars):$distcp" org.apache.hadoop.tools.DistCp "-Dhadoop.tmp.dir=$work/tmp" -px -update /.reserved/raw/zone /.reserved/raw/copy > distcp.log 2>&1 ||
   { tail -n 30 distcp.log >&2; wrong "DistCp"; }
 same "$(ann "$rfs" fs -cat /copy/by-rfs | digest)" "$twice" "DistCp -px copies from zone to zone without decrypting, and the copy can be read"

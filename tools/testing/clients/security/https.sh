@@ -3,7 +3,7 @@
 # token, and a certificate is replaced while the daemons run.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need curl openssl
-python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2026.9.0 pyarrow==26.0.1 duckdb==2.0.0)
+python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2027.1.0 pyarrow==27.0.0 duckdb==2.0.1)
 UP_OPTIONS="--secure"
 start_cluster 2 "rfs.audit.file=$work/audit.log" rfs.http.metrics.anonymous=true
 ca=$(describe "d['tls']['ca']") member=$(describe "d['tls']['directory']")

@@ -5,8 +5,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/kerberized.sh"
 need go
 level=$1
-go_cache=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/go
-[ -x "$go_cache/hdfs" ] || GOBIN=$go_cache go install github.com/colinmarc/hdfs/v2/cmd/hdfs@v2.4.0
+go_hdfs=$(go_client)
 python=$("$clients/venv.sh" native "hdfs-native==0.14.7")
 NAMENODES=3 start_secure rfs 2 "hadoop.rpc.protection=$level" "dfs.data.transfer.protection=$level" \
   dfs.encrypt.data.transfer.cipher.suites=AES/CTR/NoPadding rfs.rpc.unwrapped-requests.allowed=true \
@@ -18,10 +17,10 @@ login alice
 fs -put data by-hadoop
 if [ "$level" = integrity ]; then
   # The Go client loses bytes of signed blocks, also from Apache's datanodes.
-  same "$("$go_cache/hdfs" ls /user/alice)" by-hadoop "$level: Hadoop's shell writes, and the Go client lists"
-else same "$("$go_cache/hdfs" cat by-hadoop | digest)" "$want" "$level: Hadoop's shell writes, and the Go client reads"
+  same "$("$go_hdfs" ls /user/alice)" by-hadoop "$level: Hadoop's shell writes, and the Go client lists"
+else same "$("$go_hdfs" cat by-hadoop | digest)" "$want" "$level: Hadoop's shell writes, and the Go client reads"
 fi
-"$go_cache/hdfs" put data /user/alice/by-go
+"$go_hdfs" put data /user/alice/by-go
 "$python" - "$HDFS" <<'END'
 import sys
 from hdfs_native import Client, WriteOptions

@@ -5,8 +5,9 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/kerberized.sh"
 version=$2 level=$3 scheme=${4:-hdfs} seconds=30
+use_java_for "$1" "$version"
 flink=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/flink-$version
-if [ "$1" = spark ]; then python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
+if [ "$1" = spark ]; then use_spark "$version"
 elif [ ! -d "$flink/lib" ]; then
   mkdir -p "$flink"
   maven -f "$clients/hadoop/flink/pom.xml" -Dflink="$version" dependency:copy-dependencies -DoutputDirectory="$flink/secure"

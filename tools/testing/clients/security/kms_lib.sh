@@ -4,7 +4,7 @@ xml() { echo '<configuration>'; for each in "$@"; do echo "<property><name>${eac
 
 # start_apache_kms PORT [NAME=VALUE...]: Apache's KMS, which lets everybody do everything but the superuser decrypt. Sets kms_pid.
 start_apache_kms() {
-  local dir=$work/apache-kms cache jar; cache=$("$compat/setup.sh"); jar=$(from_maven org.apache.hadoop:hadoop-kms:3.4.1 org.slf4j:jul-to-slf4j:1.7.36)
+  local dir=$work/apache-kms cache jar; cache=$("$compat/setup.sh"); jar=$(from_maven org.apache.hadoop:hadoop-kms:3.4.3 org.slf4j:jul-to-slf4j:1.7.36)
   mkdir -p "$dir"
   xml "hadoop.kms.http.port=$1" hadoop.kms.http.host=127.0.0.1 "hadoop.kms.key.provider.uri=jceks://file@$dir/keys.jceks" \
     "hadoop.http.temp.dir=$dir/tmp" "${@:2}" > "$dir/kms-site.xml"

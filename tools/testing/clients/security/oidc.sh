@@ -6,7 +6,7 @@ need curl "${CHROMIUM:-chromium}"
 packages=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/oidc-provider
 [ -d "$packages/node_modules/oidc-provider" ] ||
   { mkdir -p "$packages" && npm install --prefix "$packages" --ignore-scripts --no-audit --no-fund oidc-provider@8.8.1 >&2; }
-python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2026.9.0 pyarrow==26.0.1 duckdb==2.0.0)
+python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2027.1.0 pyarrow==27.0.0 duckdb==2.0.1)
 port=$(free_port)
 openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=localhost -keyout "$work/provider.pem" -out "$work/provider.pem" 2> /dev/null
 # The daemons get the provider's certificate after their start.

@@ -2,7 +2,7 @@
 # Spark and Hive's metastore work under policies without the fallback to modes, with three namenodes.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 need java
-python=$("$clients/venv.sh" spark-3.5.9 pyspark==3.5.9)
+use_spark 4.3.0
 
 # policy PATH RECURSIVE ACCESS: a policy that gives this access to all users
 policy() {

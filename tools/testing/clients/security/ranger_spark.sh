@@ -3,8 +3,9 @@
 # namenodes, and through the S3 gateway.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$clients/s3/s3_lib.sh"
-python=$("$clients/venv.sh" spark-3.5.9 pyspark==3.5.9)
-s3a=$(from_maven org.apache.hadoop:hadoop-aws:3.3.4 com.amazonaws:aws-java-sdk-bundle:1.12.262)
+use_spark 4.3.0
+s3a=$(from_maven org.apache.hadoop:hadoop-aws:3.5.0 software.amazon.awssdk:bundle:2.35.4 \
+  software.amazon.s3.analyticsaccelerator:analyticsaccelerator-s3:1.3.1)
 
 # policy VERSION USER: the policy that opens the table to one user
 policy() {

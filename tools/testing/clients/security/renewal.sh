@@ -6,7 +6,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/kerberized.sh"
 source "$clients/s3/s3_lib.sh"
 source "$clients/mount/mount_lib.sh"
-python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2026.9.0 pyarrow==26.0.1 duckdb==2.0.0)
+python=$("$clients/venv.sh" web hdfs==2.7.3 requests==2.34.2 fsspec==2027.1.0 pyarrow==27.0.0 duckdb==2.0.1)
 mode=$1 lifetime=60 secure=$work/secure kms=$(free_port) flight=$(free_port) mirror=$(free_port)
 cleanup() { fusermount3 -u -z -q "$work/mount"; jobs -p | xargs -r kill; stop_secure; }
 declare -A loads

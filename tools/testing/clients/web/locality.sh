@@ -2,12 +2,12 @@
 # Datanodes and Spark's executors run on the hosts 127.0.0.2, 127.0.0.3 and 127.0.0.4. Tasks must run where their blocks
 # are. Over WebHDFS, a datanode must serve its own replicas, also those of later blocks of a file.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
-version=${1:-3.5.9}
+version=${1:-4.3.0}
 need gcc
-python=$("$clients/venv.sh" "spark-$version" "pyspark==$version")
+use_spark "$version"
 UP_OPTIONS=--hosts
 start_cluster 3 dfs.blocksize=1048576 dfs.replication=1
-gcc -shared -fPIC -O1 -o "$work/source_address.so" "$here/source_address.c" -ldl
+gcc -std=c23 -shared -fPIC -O1 -o "$work/source_address.so" "$here/source_address.c" -ldl
 spark_home=$("$python" -c 'import os, pyspark; print(os.path.dirname(pyspark.__file__))')
 port=$(free_port)
 mkdir "$work/events"

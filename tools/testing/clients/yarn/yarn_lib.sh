@@ -1,4 +1,4 @@
-# What the scripts with YARN share. They source this file after lib.sh. YARN is that of Hadoop 3.4.1.
+# What the scripts with YARN share. They source this file after lib.sh. YARN is that of Hadoop 3.4.3.
 need java javac mvn
 JAVA_HOME=$(java_home); export JAVA_HOME
 yarn_conf=$work/yarn-conf

@@ -120,7 +120,7 @@ export function readErrorEnvironment(t: TestContext): Record<string, string> {
   t.after(() => rmSync(directory, { recursive: true }));
   const library = join(directory, 'sector.so');
   const source = join(import.meta.dirname, '../../clients/disks/unreadable_sector.c');
-  execFileSync('cc', ['-shared', '-fPIC', '-o', library, source]);
+  execFileSync('cc', ['-std=c23', '-shared', '-fPIC', '-o', library, source]);
   return { LD_PRELOAD: library, UNREADABLE_MARK };
 }
 

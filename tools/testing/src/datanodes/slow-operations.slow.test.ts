@@ -43,7 +43,7 @@ let relay: Server | undefined;
 
 before(async () => {
   const library = join(root, 'faulty_disk.so');
-  execFileSync('gcc', ['-shared', '-fPIC', '-O1', '-o', library, FAULTY_DISK_SOURCE, '-ldl']);
+  execFileSync('gcc', ['-std=c23', '-shared', '-fPIC', '-O1', '-o', library, FAULTY_DISK_SOURCE, '-ldl']);
   writeFileSync(states, '.'.repeat(8));
   // The library removes itself from the environment, so rfs up must set the variable for its daemons.
   writeFileSync(join(root, 'preload.cjs'), `process.env.LD_PRELOAD = ${JSON.stringify(library)};`);

@@ -4,7 +4,7 @@
   <artifactId>router</artifactId>
   <version>1</version>
   <dependencies>
-    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs-rbf</artifactId><version>3.4.1</version></dependency>
-    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-federation-balance</artifactId><version>3.4.1</version></dependency>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs-rbf</artifactId><version>3.4.3</version></dependency>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-federation-balance</artifactId><version>3.4.3</version></dependency>
   </dependencies>
 </project>

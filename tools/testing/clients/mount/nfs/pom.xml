@@ -4,7 +4,7 @@
   <artifactId>nfs</artifactId>
   <version>1</version>
   <dependencies>
-    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs-nfs</artifactId><version>3.4.1</version></dependency>
-    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-nfs</artifactId><version>3.4.1</version></dependency>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-hdfs-nfs</artifactId><version>3.4.3</version></dependency>
+    <dependency><groupId>org.apache.hadoop</groupId><artifactId>hadoop-nfs</artifactId><version>3.4.3</version></dependency>
   </dependencies>
 </project>
