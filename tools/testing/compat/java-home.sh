@@ -33,6 +33,8 @@ case $* in
   hadoop*' 2.'* | hadoop*' 3.'[0-3].* | hadoop*' 3.4.'[0-2] | 'hadoop presto') java_17 ;;
   # These bring such a Hadoop.
   'spark 3.'* | 'hbase 2.'* | 'hive 4.0.'* | 'knox 2.'* | 'solr 8.'*) java_17 ;;
+  # YARN's threads must inherit the user from their creator. On later versions of Java, only Hadoop 3.5 ensures this.
+  'yarn 3.4.'*) java_17 ;;
   # Flink 1 does not support later versions.
   'flink 1.'*) java_17 ;;
   # Apache's test classes, and hadoop/SharedShell.java for the admin tools, intercept System.exit with a Security Manager.

@@ -11,7 +11,7 @@ libhdfs=${RFS_CLIENTS_CACHE:-$HOME/.cache/rfs-clients}/libhdfs
 [ -f "$libhdfs/libhdfs.so" ] || (
   cargo new -q --vcs none --lib "$work/sources"
   cd "$work/sources"
-  cargo add -q hdfs-sys@0.3.0
+  cargo add -q hdfs-sys@0.3.2
   cargo vendor -q > /dev/null
   cd vendor/hdfs-sys/libhdfs
   mkdir -p "$libhdfs"

@@ -5,7 +5,8 @@
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 source "$here/yarn_lib.sh"
 engine=$1 login=${2:-}
-[ "$engine" != spark ] || use_spark 4.3.0
+# Spark runs on the JDK of YARN.
+[ "$engine" != spark ] || python=$("$clients/venv.sh" spark-4.3.0 pyspark==4.3.0)
 UP_OPTIONS="--namenodes 3 --hosts --no-flight ${login:+--secure}"
 start_cluster 3 rfs.raft.election-timeout=2000 hadoop.user.group.static.mapping.overrides=yarn=yarn
 [ -z "$login" ] || { RFS_TLS_DIRECTORY=$(describe "d['tls']['directory']"); export RFS_TLS_DIRECTORY; }

@@ -1,6 +1,6 @@
 # What the scripts with YARN share. They source this file after lib.sh. YARN is that of Hadoop 3.4.3.
 need java javac mvn
-JAVA_HOME=$(java_home); export JAVA_HOME
+use_java_for yarn 3.4.3
 yarn_conf=$work/yarn-conf
 yarn_pids=()
 
