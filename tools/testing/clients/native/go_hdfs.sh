@@ -24,7 +24,8 @@ same "$("$hdfs" head -n 1 /go/lines) $("$hdfs" tail -c 6 /go/lines)" "one three"
 same "$(digest < "$work/merged")" "$(cat "$work/lines" "$work/lines" | digest)" "Go client: getmerge"
 "$hdfs" truncate 4 /go/parts/2
 # The datanodes cut the block a moment later. Then the file's status has the new length.
-cut_off() { [ "$("$hdfs" ls -l /go/parts/2 | awk '{ print $4 }')" = 4 ]; }
+# Newer versions print the replication factor in the second column.
+cut_off() { [ "$("$hdfs" ls -l /go/parts/2 | awk '{ print $2 == 3 ? $5 : $4 }')" = 4 ]; }
 wait_for cut_off
 "$hdfs" get /go/parts/2 "$work/cut"
 same "$(cat "$work/cut") $("$hdfs" du -s /go/parts | awk '{ print $1 }')" "one 18" "Go client: truncate, du and get"
