@@ -440,7 +440,8 @@ test('a namenode that compares digests gets all of them after the full report, a
   await namenode.until(() => namenode.reports.length === 2);
   namenode.verify.push({ blockId: 6, genStamp: 1001, numBytes: 6 });
   const reported = () => namenode.heartbeats.flatMap(({ rfsDigests }) => rfsDigests);
-  while (reported().length === 0) {
+  // The order arrives with the response to a heartbeat, which may be the one that carries the digests.
+  while (reported().length === 0 || fixture.verified.length === 0) {
     await new Promise(setImmediate);
     fixture.clock.advance(3000);
   }
