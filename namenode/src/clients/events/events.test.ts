@@ -209,9 +209,8 @@ test('Hadoop’s inotify client gets the events of each change, and learns which
   assert.equal(edits(-5)?.firstTxid, txid);
 });
 
-test('a digest is returned only to those who may read the file, and only while the file is as it was closed', () => {
-  const harness = NamespaceHarness.made();
-  const { machine } = harness;
+/** Writes and closes a private file with one block. */
+function writePin(harness: NamespaceHarness): InodeId {
   const file = { path: '/pin', fileId: 0, clientName: 'c' };
   const sizes = { replication: 1, blockSizeBytes: 100 };
   harness.run('alice', CommandKind.CREATE, { ...file, ...sizes, mode: 0o600, flags: 1, createParent: true });
@@ -219,9 +218,15 @@ test('a digest is returned only to those who may read the file, and only while t
   const block = harness.run('alice', CommandKind.ADD_BLOCK, { ...file, targets, minimal: [] }) as AllocatedBlock;
   const last = { blockId: block.id, stamp: block.stamp, lengthBytes: 6 };
   harness.run('alice', CommandKind.COMPLETE, { ...file, last, minimal: [last] });
-  const { id } = getFileInfo(machine.tree, INTERNAL_CALLER, '/pin') as { id: number };
+  return (getFileInfo(harness.machine.tree, INTERNAL_CALLER, '/pin') as { id: number }).id as InodeId;
+}
+
+test('a digest is returned only to those who may read the file, and only while the file is as it was closed', () => {
+  const harness = NamespaceHarness.made();
+  const { machine } = harness;
+  const id = writePin(harness);
   const hasDigest = (user: TestUserName) => {
-    const pages = new ChangeFeedPageCache(machine, { digestOf: () => 'abcd', ownerOf: () => id as InodeId });
+    const pages = new ChangeFeedPageCache(machine, { digestOf: () => 'abcd', ownerOf: () => id });
     const text = String(
       new ChangeFeedReader(pages, machine, { caller: testCallerOf(user), below: '', from: 1 }).read(),
     );
@@ -230,7 +235,7 @@ test('a digest is returned only to those who may read the file, and only while t
   };
   assert.deepEqual([hasDigest('root'), hasDigest('alice'), hasDigest('bob')], [true, true, false]);
   let reported: string | undefined;
-  const shared = new ChangeFeedPageCache(machine, { digestOf: () => reported, ownerOf: () => id as InodeId });
+  const shared = new ChangeFeedPageCache(machine, { digestOf: () => reported, ownerOf: () => id });
   const read = () =>
     String(new ChangeFeedReader(shared, machine, { caller: testCallerOf('root'), below: '', from: 1 }).read());
   assert.doesNotMatch(read(), /"digest"/);
@@ -239,4 +244,23 @@ test('a digest is returned only to those who may read the file, and only while t
   // Only the time shows a truncate and an append that end at the old length.
   harness.run('alice', CommandKind.SET_TIMES, { path: '/pin', modificationTimeMs: harness.timeMs + 1 });
   assert.equal(hasDigest('root'), false);
+});
+
+test('a read of the store that fails while a page grows neither loses nor repeats an event', () => {
+  const harness = NamespaceHarness.made();
+  const { machine } = harness;
+  let isAvailable = false;
+  const ownerOf = (): InodeId => {
+    if (!isAvailable) throw new Error('the row is missing');
+    return id;
+  };
+  const pages = new ChangeFeedPageCache(machine, { digestOf: () => 'abcd', ownerOf });
+  const types = (from = 1) => pages.read(from)?.events.map(({ json }) => (JSON.parse(json) as ReceivedEvent).type);
+  harness.run('alice', CommandKind.MKDIRS, { path: '/d', mode: 0o755, createParent: true });
+  const [before, next] = [types()!, machine.appliedIndex + 1];
+  const id = writePin(harness);
+  assert.throws(() => types(next), /the row is missing/);
+  assert.deepEqual(types(), before);
+  isAvailable = true;
+  assert.deepEqual(types(next), [...before, 'create', 'close']);
 });

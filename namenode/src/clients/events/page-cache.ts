@@ -40,6 +40,8 @@ interface Page extends ChangeFeedPage {
   readonly first: number;
   readonly row: ChangeFeedRowReader;
   readonly events: DecodedChangeEvent[];
+  /** The events that `row` has returned, and that are not in `events` yet. */
+  readonly unpublished: ChangeFeedEvent[];
   /** The positions of the events whose block has no known digest. A datanode may still report it. */
   readonly awaitingDigest: Set<number>;
   next: number;
@@ -92,13 +94,14 @@ export class ChangeFeedPageCache {
     if (page.isWhole) return page;
     const after = nextChangeFeedRow(tree, found.first);
     page.row.grown(found.value);
-    while (page.row.step()) {
-      const event = page.row.event();
-      const decoded = this.decode(event);
-      if (this.awaitsDigest(event)) page.awaitingDigest.add(page.events.length);
+    while (page.row.step()) page.unpublished.push(page.row.event());
+    // Decoding may miss a row of the store. Readers share the page, so it gets either all new events or none.
+    for (const decoded of page.unpublished.map((event) => this.decode(event))) {
+      if (this.awaitsDigest(decoded.event)) page.awaitingDigest.add(page.events.length);
       page.events.push(decoded);
       page.chars += decoded.json.length;
     }
+    page.unpublished.length = 0;
     page.isWhole = after !== undefined;
     page.next = after?.first ?? machine.appliedIndex + 1;
     if (page.chars <= MAX_KEPT_CHARS) this.kept.set(found.first, page);
@@ -134,5 +137,15 @@ export class ChangeFeedPageCache {
 
 function newPage(first: number, value: Uint8Array, { tree }: StateMachine): Page {
   const row = new ChangeFeedRowReader(first, value, tree.names);
-  return { first, row, events: [], awaitingDigest: new Set(), revision: 0, next: first, chars: 0, isWhole: false };
+  return {
+    first,
+    row,
+    events: [],
+    unpublished: [],
+    awaitingDigest: new Set(),
+    revision: 0,
+    next: first,
+    chars: 0,
+    isWhole: false,
+  };
 }
