@@ -45,7 +45,7 @@ export async function forgeReplica(client: ClientContext, file: LedgerFile): Pro
   const finalizes = random.below(3) > 0;
   const machine = world.datanodes.find(({ host }) => host.name === node.id.hostName)!;
   const forgery = new Forgery(client, file, machine, block.blockId, bytes);
-  if (!reopens) forgery.watch();
+  if (!reopens) forgery.watch(generationStamp);
   const [ackedBytes, newGenerationStamp] = reopens ? [lengthBytes, generationStamp] : [0, 0];
   const outcome = await writeRawReplica(
     {
@@ -98,17 +98,20 @@ class Forgery {
   }
 
   /** The datanode must remove the replica, unless it is disturbed. If it restarts first, nothing is promised for the file. */
-  watch(): void {
+  watch(stamp: number): void {
     const { machine, file } = this;
     const { ledger, progress, process, world } = this.client;
     const { scheduler, fail } = world.site;
     const [faults, { starts }] = [progress.watch(file, process), machine];
     let lastAbsentMs = scheduler.nowMs;
+    const giveUp = (): void => {
+      ledger.distrust(file, Number.POSITIVE_INFINITY);
+      ledger.forget(file);
+    };
     const inspect = (): void => {
       const exists = replicasOn(machine).some((replica) => this.isIn(replica));
       if (exists && (!machine.isServing || machine.starts !== starts)) {
-        ledger.distrust(file, Number.POSITIVE_INFINITY);
-        ledger.forget(file);
+        giveUp();
         return;
       }
       // A reader's locations may still name a datanode whose replica has just been deleted.
@@ -119,6 +122,10 @@ class Forgery {
       if (exists || (!this.isSent && !process.hasEnded)) scheduler.after(POLL_MS, inspect);
       else ledger.forgeries.splice(ledger.forgeries.indexOf(this), 1);
     };
+    // The removal is not synced, so a power failure can undo it.
+    machine.afterNextLoss.push(() => {
+      if (replicasOn(machine).some((replica) => replica.stamp === stamp && this.isIn(replica))) giveUp();
+    });
     ledger.forgeries.push(this);
     inspect();
   }

@@ -38,6 +38,8 @@ export class DatanodeMachine implements ListedDatanode {
   hasLosses = false;
   /** The files in which a bit has flipped. */
   readonly flipped = new Set<SimInode>();
+  /** Each is called once, after the next loss of unsynced data. */
+  readonly afterNextLoss: (() => void)[] = [];
   /** How often the program has been started. */
   starts = 0;
   /** When it was last started. */
@@ -205,6 +207,7 @@ export class DatanodeMachine implements ListedDatanode {
       disk.loseUnsynced(this.random);
       disk.markInherited();
     }
+    for (const inspect of this.afterNextLoss.splice(0)) inspect();
   }
 
   /** Stops the program, and replaces all disks. */
