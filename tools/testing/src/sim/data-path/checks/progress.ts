@@ -62,11 +62,12 @@ export class ProgressChecker {
     this.observedMs = scheduler.nowMs;
   }
 
-  /** True if the datanode has just become available, and the leader does not know yet that it can take blocks again. */
+  /** True if the datanode has just become available, and it or the leader does not know yet that it can take blocks. */
   private isRecoveryUnnoticed(machine: DatanodeMachine): boolean {
     const { cluster, leader, plan } = this.world;
     const sinceMs = cluster.scheduler.nowMs - (this.unavailableMs.get(machine) ?? Number.NEGATIVE_INFINITY);
     if (sinceMs > NOTICE_HEARTBEATS * blockManagerConfigOf(cluster.plan.settings).heartbeatIntervalMs) return false;
+    if (machine.disks.some((disk) => disk.wasFullWhenMeasured)) return true;
     const known = leader?.blocks.datanodes.get(machine.uuid ?? '');
     if (leader === undefined || !known?.inService) return true;
     // A start lasts until the registration: the ports are open while the datanode still scans its volumes.

@@ -10,6 +10,8 @@ export class SimDisk extends SimulatedFileSystem {
   readonly device: string;
   /** How the disk responds to `SimFileCalls`. A failed disk refuses all calls, and a hung one completes none. */
   condition: 'good' | 'slow' | 'hung' | 'full' | 'failed' = 'good';
+  /** True if the datanode's last measurement of the free space has found none. */
+  wasFullWhenMeasured = false;
   /** The files that an earlier run of the datanode has left. */
   inherited: ReadonlySet<SimInode> = new Set();
 

@@ -195,8 +195,9 @@ export class SimFileCalls implements FileCalls, SystemCalls {
   }
 
   space(directory: string): ReturnType<FileCalls['space']> {
-    return this.promise(directory, ({ condition }) => {
-      const freeBytes = condition === 'full' ? 0 : CAPACITY_BYTES / 2;
+    return this.promise(directory, (disk) => {
+      disk.wasFullWhenMeasured = disk.condition === 'full';
+      const freeBytes = disk.wasFullWhenMeasured ? 0 : CAPACITY_BYTES / 2;
       return { totalBytes: CAPACITY_BYTES, freeBytes, availableBytes: freeBytes };
     });
   }
