@@ -3,7 +3,7 @@
 source "$(dirname "${BASH_SOURCE[0]}")/lib.sh"
 conda=$(dirname "$(from_conda rhel-8 sysroot_linux-64=2.28 libstdcxx-ng=8 libgcc-ng=8)")
 libraries=$conda/x86_64-conda-linux-gnu/sysroot/lib64
-make_prefix "$work/system" 22 sh
+make_prefix "$work/system" 26 sh
 mv "$work/system/bin/node" "$work/node"
 # Child processes must start through the old dynamic linker too.
 echo "process.execPath = '$work/system/bin/node';" > "$work/exec-path.cjs"
