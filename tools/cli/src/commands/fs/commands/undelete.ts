@@ -1,25 +1,36 @@
 import { types } from '@rfs/base/config';
 import { parseCounter } from '@rfs/base/ids';
+import { quoteShellWord } from '@rfs/base/text';
 import type { DfsUndelete } from '@rfs/client/dfs';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
+import { isAccessAllowed } from '../filesystems/access.js';
 import { DELETED_ENTRIES_HEADER, formatDeletedEntry } from '../format/deleted.js';
 import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
-import { PathError, pathNotFoundError, UsageError } from '../framework/errors.js';
+import {
+  isNotFoundError,
+  PathError,
+  pathIoError,
+  pathNotFoundError,
+  ShellError,
+  UsageError,
+} from '../framework/errors.js';
 import { takeFsOptions } from '../framework/options.js';
-import { baseName, parsePathUri } from '../model/path.js';
-import { PathItem } from '../model/path-item.js';
+import { baseName, parentOf, parsePathUri } from '../model/path.js';
+import { PathItem, qualifyPath } from '../model/path-item.js';
+import { describeOtherCopies } from '../undelete/other-copies.js';
+import { findTrashCopies, missingPathsInTrash, ownTrashRoots, type TrashCopy } from '../undelete/trash-copies.js';
 
 export const undeleteCommandInfo: FsCommandInfo = {
   name: 'undelete',
   usage: '[-list | -id <id> | -since <time>] <path> ...',
   help:
-    'Restores the entry that was last deleted or replaced at a path (beta). Requires rfs.delete.retention. Never ' +
-    'overwrites.\n' +
+    'Restores the entry that was last deleted or replaced at a path (beta), from your trash or from the entries that ' +
+    'rfs.delete.retention retains. For a copy in a snapshot, it prints the command. Never overwrites.\n' +
     '  -list  Lists the entries deleted from a directory, and who deleted them.\n' +
     '  -id  Restores this entry of the list, optionally to a different path.\n' +
     '  -since  Also restores all entries below the path that were deleted within this period (such as 30m). ' +
-    'It names those whose names are taken, and then fails.',
+    'It names those that it skips, and then fails.',
 };
 
 export class UndeleteCommand extends FsShellCommand {
@@ -27,6 +38,8 @@ export class UndeleteCommand extends FsShellCommand {
   private fileId: number | undefined;
   private sinceMs: number | undefined;
   private startedMs = 0;
+  /** The number of entries that were restored or named as skipped. */
+  private foundCount = 0;
 
   protected override takeOptions(args: string[]): void {
     const options = takeFsOptions(args, { min: 1, flags: ['list'], valued: ['id', 'since'] });
@@ -53,29 +66,80 @@ export class UndeleteCommand extends FsShellCommand {
 
   protected override async missing(item: PathItem): Promise<void> {
     if (this.shouldList) throw pathNotFoundError(item.toString());
-    await this.undelete(item, item.path, this.fileId);
+    if (this.fileId !== undefined) return this.undelete(item, item.path, this.fileId);
+    await this.undeleteLast(item);
     if (this.sinceMs !== undefined && (await item.files.status(item.path))?.kind === 'directory')
-      await this.undeleteBelow(item, item.path, this.sinceMs);
+      await this.undeleteSince(item, this.sinceMs);
   }
 
   protected override async process(item: PathItem): Promise<void> {
-    if (this.shouldList) {
-      item.requireDirectory();
-      let count = 0;
-      for await (const entry of deletedOf(item).list(item.path)) {
-        if (count++ === 0) this.shell.out.line(DELETED_ENTRIES_HEADER);
-        this.shell.out.line(formatDeletedEntry(entry));
-      }
-      if (count === 0) this.shell.out.line(`No deleted entries are retained for ${item} (rfs.delete.retention).`);
-    } else if (this.sinceMs !== undefined && item.existing().kind === 'directory')
-      await this.undeleteBelow(item, item.path, this.sinceMs);
+    if (this.shouldList) return this.list(item);
     // The namenode's refusal says what to do.
-    else await this.undelete(item, item.path, this.fileId);
+    if (this.sinceMs === undefined || item.existing().kind !== 'directory')
+      return this.undelete(item, item.path, this.fileId);
+    const before = this.foundCount;
+    // Spark's overwrite mode deletes the directory itself, and creates it again.
+    const replaced = await lastRetainedAt(item);
+    if (replaced !== undefined && this.isWithin(replaced, this.sinceMs))
+      await this.guard(() => this.undelete(item, item.path, replaced.fileId));
+    await this.undeleteSince(item, this.sinceMs);
+    if (this.foundCount > before) return;
+    this.report(new ShellError(`No entry that was deleted below ${item} in this period is retained or in your trash`));
+    await this.showOtherCopies(item, 'list');
+  }
+
+  private async list(item: PathItem): Promise<void> {
+    item.requireDirectory();
+    let count = 0;
+    for await (const entry of deletedOf(item).list(item.path)) {
+      if (count++ === 0) this.shell.out.line(DELETED_ENTRIES_HEADER);
+      this.shell.out.line(formatDeletedEntry(entry));
+    }
+    if (count === 0) this.shell.out.line(`No deleted entries are retained for ${item} (rfs.delete.retention).`);
+    await this.showOtherCopies(item, 'list');
+  }
+
+  /** Restores a path from the trash or from the retained entries, whichever got it last. */
+  private async undeleteLast(item: PathItem): Promise<void> {
+    const { files, path } = item;
+    const [copy] = await findTrashCopies(files, await ownTrashRoots(files, path), path);
+    // A missing parent is not created, because its permissions may have protected the entry.
+    if (copy !== undefined && (await item.parentExists()) && isLater(copy, await lastRetainedAt(item))) {
+      const source = copy.status.path;
+      if (!(await files.rename(source, path))) throw pathIoError(source, { operation: 'rename', target: path });
+      this.shell.out.line(`Undeleted ${path}`);
+      this.warn(`${path} was in the trash, at ${source}`);
+      return;
+    }
+    try {
+      await this.undelete(item, path, undefined);
+    } catch (error) {
+      if (!isNotFoundError(error)) throw error;
+      this.report(error);
+      if (await this.showOtherCopies(item, 'restore')) return;
+      this.warn(`No trash or snapshot that you can read has ${path}`);
+      return;
+    }
+    if (copy !== undefined) this.warn(`The trash has another version of ${path}, at ${copy.status.path}`);
   }
 
   private async undelete(item: PathItem, path: string, fileId: number | undefined): Promise<void> {
+    this.foundCount++;
     await deletedOf(item).undelete(path, fileId);
     this.shell.out.line(`Undeleted ${path}`);
+  }
+
+  private async undeleteSince(item: PathItem, sinceMs: number): Promise<void> {
+    const { files, path } = item;
+    const startMs = this.shell.clock.nowMs() - this.periodMs(sinceMs);
+    await this.undeleteBelow(item, path, sinceMs);
+    for (const copy of await findTrashCopies(files, await ownTrashRoots(files, path), path)) {
+      for await (const missing of missingPathsInTrash(files, copy, path, startMs))
+        this.skip(
+          `${missing}, whose time of deletion the trash does not record`,
+          quoteShellWord(qualifyPath(files, missing)),
+        );
+    }
   }
 
   /**
@@ -83,18 +147,64 @@ export class UndeleteCommand extends FsShellCommand {
    * entry is restored.
    */
   private async undeleteBelow(item: PathItem, directory: string, sinceMs: number): Promise<void> {
-    const newest = new Map<string, RfsDeletedProto>();
+    const wanted: RfsDeletedProto[] = [];
     for await (const entry of deletedOf(item).list(directory)) {
-      const isWanted = entry.ageMs <= sinceMs + this.shell.clock.monotonicMs() - this.startedMs;
-      const isNewer = entry.deletedMs >= (newest.get(entry.path)?.deletedMs ?? 0);
-      if (isWanted && isNewer && !isStagingName(baseName(entry.path))) newest.set(entry.path, entry);
+      if (this.isWithin(entry, sinceMs) && !isStagingName(baseName(entry.path))) wanted.push(entry);
     }
-    // If a name is taken, the namenode's refusal says what to do.
-    for (const { path, fileId } of newest.values()) await this.guard(() => this.undelete(item, path, fileId));
+    for (const [path, versions] of Map.groupBy(wanted, (entry) => entry.path)) {
+      const [newest, ...earlier] = newestFirst(versions);
+      // If a name is taken, the namenode's refusal says what to do.
+      await this.guard(() => this.undelete(item, path, newest?.fileId));
+      for (const { fileId } of earlier) this.skip(`an earlier version of ${path}`, `-id ${fileId} NEW_PATH`);
+    }
     for await (const { kind, path } of item.files.list(directory)) {
       if (kind === 'directory') await this.guard(() => this.undeleteBelow(item, path, sinceMs));
     }
   }
+
+  /** Reports an entry as a failure, with the command that restores it. */
+  private skip(entry: string, args: string): void {
+    this.foundCount++;
+    this.report(new ShellError(`Skipped ${entry}. To restore it, run: rfs fs -undelete ${args}`));
+  }
+
+  /** Returns false if there is none. */
+  private async showOtherCopies({ files, path }: PathItem, purpose: 'restore' | 'list'): Promise<boolean> {
+    const lines = await describeOtherCopies(files, path, purpose);
+    for (const line of lines) this.warn(line);
+    return lines.length > 0;
+  }
+
+  private isWithin({ ageMs }: RfsDeletedProto, sinceMs: number): boolean {
+    return ageMs <= this.periodMs(sinceMs);
+  }
+
+  /** The period of `-since` grows while the command runs, so that its start is fixed. */
+  private periodMs(sinceMs: number): number {
+    return sinceMs + this.shell.clock.monotonicMs() - this.startedMs;
+  }
+}
+
+/** The entry that was last deleted at a path; undefined also if this user may not list its directory. */
+async function lastRetainedAt(item: PathItem): Promise<RfsDeletedProto | undefined> {
+  const versions: RfsDeletedProto[] = [];
+  const collect = async (): Promise<void> => {
+    for await (const entry of deletedOf(item).list(parentOf(item.path) ?? '/')) {
+      if (entry.path === item.path) versions.push(entry);
+    }
+  };
+  return (await isAccessAllowed(collect())) ? newestFirst(versions)[0] : undefined;
+}
+
+/** The namenode lists the versions of a name in the order of their deletion. */
+function newestFirst(versions: readonly RfsDeletedProto[]): RfsDeletedProto[] {
+  return versions.toReversed();
+}
+
+/** True if the copy is known to have had the path after the retained entry. */
+function isLater({ status, movedByMs }: TrashCopy, retained: RfsDeletedProto | undefined): boolean {
+  if (retained === undefined) return true;
+  return movedByMs >= retained.deletedMs && (retained.isReplaced || status.modifiedMs >= retained.deletedMs);
 }
 
 function deletedOf(item: PathItem): DfsUndelete {

@@ -1,0 +1,97 @@
+import { trashCheckpointTime } from '@rfs/base/java-text';
+import type { FileStatus } from '@rfs/client/dfs';
+import { isAccessAllowed, listIfAllowed } from '../filesystems/access.js';
+import type { ShellFileSystem } from '../filesystems/contract.js';
+import { baseName, joinPath, parentOf } from '../model/path.js';
+
+/** The time in ms that a move to the trash appends to a name which is taken there (TrashPolicyDefault). */
+const TIME_SUFFIX = /^\d{13}$/;
+
+/** An entry in a trash. */
+export interface TrashCopy {
+  readonly status: FileStatus;
+  /** The latest time at which it can have been moved there, in ms since 1970. A trash records no exact time. */
+  readonly movedByMs: number;
+}
+
+/** The trash directories of this user that can have a path. */
+export async function ownTrashRoots(files: ShellFileSystem, path: string): Promise<string[]> {
+  return [...new Set([await files.trashRootOf(path), ...(await files.trashRoots())])];
+}
+
+/** The trash directories of other users that can have a path. The search ends at the first one that is private. */
+export async function otherTrashRoots(files: ShellFileSystem, path: string): Promise<string[]> {
+  const own = await files.trashRootOf(path);
+  // A trash is HOME/.Trash, or DIRECTORY/.Trash/USER.
+  const [ofUser, below] = baseName(own) === '.Trash' ? [parentOf(own) ?? '/', '/.Trash'] : [own, ''];
+  const roots: string[] = [];
+  for (const { kind, path: each } of await listIfAllowed(files, parentOf(ofUser) ?? '/')) {
+    if (kind !== 'directory' || each === ofUser) continue;
+    const root = each + below;
+    if (!(await isAccessAllowed(files.status(`${root}/Current`)))) break;
+    roots.push(root);
+  }
+  return roots;
+}
+
+/** The entries in these trash directories that were deleted from `path`, the most recently deleted first. */
+export async function findTrashCopies(
+  files: ShellFileSystem,
+  roots: readonly string[],
+  path: string,
+): Promise<TrashCopy[]> {
+  const checkpoints: { readonly status: FileStatus; readonly timeMs: number }[] = [];
+  for (const root of roots) {
+    for (const status of await listIfAllowed(files, root)) {
+      const name = baseName(status.path);
+      const timeMs = name === 'Current' ? Number.MAX_SAFE_INTEGER : trashCheckpointTime(name);
+      if (timeMs !== undefined) checkpoints.push({ status, timeMs });
+    }
+  }
+  checkpoints.sort((a, b) => b.timeMs - a.timeMs || b.status.modifiedMs - a.status.modifiedMs);
+  let copies = checkpoints.map(({ status }): TrashCopy => ({ status, movedByMs: 0 }));
+  for (const name of path.split('/').filter(Boolean)) {
+    const children: TrashCopy[] = [];
+    for (const copy of copies) children.push(...(await childrenNamed(files, copy, name)));
+    copies = children;
+  }
+  return copies;
+}
+
+/**
+ * The paths below `directory` that do not exist, and may have been moved into its copy since `startMs`.
+ * @param copy the copy of `directory` in a trash
+ */
+export async function* missingPathsInTrash(
+  files: ShellFileSystem,
+  copy: TrashCopy,
+  directory: string,
+  startMs: number,
+): AsyncGenerator<string, void> {
+  for (const status of await listIfAllowed(files, copy.status.path)) {
+    const path = joinPath(directory, baseName(status.path));
+    const present = await files.status(path);
+    if (present === undefined && copy.status.modifiedMs >= startMs) yield path;
+    else if (present?.kind === 'directory' && status.kind === 'directory')
+      yield* missingPathsInTrash(files, childCopy(copy, status), path, startMs);
+  }
+}
+
+/** The child with this name, after those that were deleted later under the same name. */
+async function childrenNamed(files: ShellFileSystem, parent: TrashCopy, name: string): Promise<TrashCopy[]> {
+  if (parent.status.kind !== 'directory') return [];
+  const path = joinPath(parent.status.path, name);
+  const children = await listIfAllowed(files, parent.status.path);
+  if (!children.some((each) => each.path === path)) return [];
+  return children
+    .filter(
+      (each) => each.path === path || (each.path.startsWith(path) && TIME_SUFFIX.test(each.path.slice(path.length))),
+    )
+    .map((status) => childCopy(parent, status))
+    .reverse();
+}
+
+/** A move changes the modification time of the directory that it moves into, and of none below. */
+function childCopy(parent: TrashCopy, status: FileStatus): TrashCopy {
+  return { status, movedByMs: Math.max(parent.movedByMs, parent.status.modifiedMs) };
+}

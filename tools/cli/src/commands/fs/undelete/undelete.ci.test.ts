@@ -1,0 +1,87 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { ProcessCluster, runRfsInProcess } from '@rfs/testing/cluster';
+import { type FsShellRunResult, ROOT_AS_SUPERUSER_ARGS, runFsShellInProcess } from '../shell.fixture.js';
+
+let cluster: ProcessCluster;
+
+before(async () => {
+  const settings = ['rfs.delete.retention=1d', 'rfs.delete.retention.min-free=0', 'fs.trash.interval=1440'];
+  const options = settings.flatMap((setting) => ['-D', setting]);
+  cluster = await ProcessCluster.start('--datanodes', '1', '--no-flight', ...options, ...ROOT_AS_SUPERUSER_ARGS);
+});
+after(() => cluster.stop());
+
+function fs(line: string, { input = '', user = 'root' } = {}): Promise<FsShellRunResult> {
+  const args = ['--conf', cluster.description.conf, ...line.split(' ')];
+  return runFsShellInProcess(args, '/', [Buffer.from(input)], { environment: { HADOOP_USER_NAME: user } });
+}
+
+/** Runs commands that must succeed. One that reads standard input is followed by `<` and its text. */
+async function run(...lines: string[]): Promise<string> {
+  let out = '';
+  for (const line of lines) {
+    const [command = '', input = ''] = line.split(' < ');
+    const result = await fs(command, { input });
+    assert.equal(result.code, 0, `${line}: ${result.err}`);
+    out = result.out;
+  }
+  return out;
+}
+
+/** Runs a command that must fail, and then the commands that it prints. Returns its errors. */
+async function followAdvice(line: string): Promise<string> {
+  const { code, err } = await fs(line);
+  assert.equal(code, 1, err);
+  for (const [, advice = ''] of err.matchAll(/run: rfs fs (.*)/g)) await run(advice.replace('NEW_PATH', '/earlier'));
+  return err;
+}
+
+test('the version that was deleted last is restored, from the trash, a checkpoint or the retained entries', async () => {
+  await run('-mkdir /a', '-put - /a/f < 1', '-rm /a/f', '-expunge', '-put - /a/f < 2', '-rm /a/f');
+  await run('-put - /a/f < 3', '-rm /a/f', '-put - /a/f < 4', '-rm -skipTrash /a/f');
+  for (const version of ['4', '3', '2', '1'])
+    assert.equal(await run('-undelete /a/f', `-mv /a/f /a/${version}`, `-cat /a/${version}`), version);
+  assert.match(await followAdvice('-undelete /a/f'), /No trash or snapshot that you can read has \/a\/f/);
+  await run('-put - /a/g < old', '-put -f - /a/g < new', '-rm /a/g');
+  assert.equal(await run('-undelete /a/g', '-cat /a/g'), 'new');
+});
+
+test('a directory is restored whole, although the trash had its name for an earlier deletion in it', async () => {
+  await run('-mkdir /b', '-put - /b/x < x', '-put - /b/y < y', '-rm /b/x', '-rm -r /b');
+  assert.match((await fs('-undelete /b/y')).err, /there is no \/b\. .*\n.*Your trash has \/b\/y/);
+  assert.equal(await run('-undelete /b', '-cat /b/*'), 'y');
+  assert.match(
+    (await fs('-undelete -list /b')).err,
+    /Your trash has \/b\. To list it, run: rfs fs -ls \S+\/Current\/b\n/,
+  );
+});
+
+test("the printed commands restore from the newest snapshot and from another user's trash", async () => {
+  await run('-mkdir /c', '-put - /c/f < 1');
+  await runRfsInProcess(['dfsadmin', '-allowSnapshot', '/c'], { HADOOP_CONF_DIR: cluster.description.conf });
+  await run('-createSnapshot /c z', '-appendToFile - /c/f < 2', '-createSnapshot /c a', '-mv /c/f /moved');
+  await run('-createSnapshot /c without');
+  await followAdvice('-undelete /c/f');
+  assert.equal(await run('-cat /c/f'), '12');
+
+  await run('-mkdir -p /user/ann /d', '-put - /d/f < rows', '-chown -R ann /user/ann /d', '-chmod 755 /user');
+  assert.match((await fs('-rm /d/f', { user: 'ann' })).err, /^Moved: /);
+  await run('-chmod 777 /d');
+  assert.match((await fs('-undelete /d/f', { user: 'bob' })).err, /No trash or snapshot that you can read/);
+  await followAdvice('-undelete /d/f');
+  assert.equal(await run('-cat /d/f'), 'rows');
+});
+
+test('-since names the trash, earlier versions and the replaced directory itself, and fails if it finds nothing', async () => {
+  await run('-mkdir -p /e/sub');
+  assert.match(await followAdvice('-undelete -since 1h /e'), /No entry that was deleted below \/e/);
+  await run('-put - /e/sub/t < t', '-rm /e/sub/t', '-put - /e/v < 1', '-put -f - /e/v < 2', '-rm -skipTrash /e/v');
+  await followAdvice('-undelete -since 1h /e');
+  assert.equal(await run('-cat /e/sub/t /earlier /e/v'), 't12');
+  await run('-mkdir /f', '-rm -r -skipTrash /f', '-mkdir /f');
+  assert.match(
+    await followAdvice('-undelete -since 1h /f'),
+    /^undelete: Cannot undelete \/f: it exists\. Move it away first\n$/,
+  );
+});
