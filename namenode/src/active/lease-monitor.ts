@@ -4,6 +4,7 @@ import type { BlockManager } from '../blocks/index.js';
 import { type LeaseManager, type LeaseTable, NAMENODE_LEASE_HOLDER } from '../clients/index.js';
 import type { StateMachine } from '../namespace/index.js';
 import type { CooperativeScheduler, Proposer, Steps } from '../runtime/index.js';
+import { DeletedOpenFileFinder } from './deleted-open-files.js';
 import { RoundRobinSelector } from './round-robin.js';
 
 /**
@@ -24,17 +25,22 @@ export interface LeaseMonitorDeps {
   readonly clock: Clock;
 }
 
-/** The lease monitor: starts lease recovery for the files of writers beyond the hard limit (LeaseManager.Monitor). */
+/**
+ * The lease monitor: starts lease recovery for the files of writers beyond the hard limit (LeaseManager.Monitor), and for
+ * deleted files that are retained.
+ */
 export class LeaseMonitor {
   private readonly deps: LeaseMonitorDeps;
   /** Some files can never be closed, so abandoned files and those with failed recoveries are chosen round-robin. */
   private readonly abandoned = new RoundRobinSelector<InodeId>(MAX_RELEASES_PER_CHECK);
   private readonly failed = new RoundRobinSelector<number>(MAX_RELEASES_PER_CHECK);
+  private readonly deletedFiles: DeletedOpenFileFinder;
   /** The check that continues in time slices. */
   private running: Steps<void> | undefined;
 
   constructor(deps: LeaseMonitorDeps) {
     this.deps = deps;
+    this.deletedFiles = new DeletedOpenFileFinder(deps.machine);
   }
 
   /** Renews all leases when this node becomes the leader (LeaseManager.renewAllLeases). */
@@ -78,10 +84,13 @@ export class LeaseMonitor {
     expired.push(NAMENODE_LEASE_HOLDER);
     const chosen = yield* this.abandoned.next(this.filesOf(expired));
     const failed = yield* this.failed.next([blocks.recoveriesToRepeat(nowMs)]);
-    // Between the steps, a lease may have been renewed, or another client may have opened the file.
+    const found = yield* this.deletedFiles.find(MAX_RELEASES_PER_CHECK);
+    // Between the steps, a lease may have been renewed, or a file may have been opened again or undeleted.
+    const deleted = found.filter((inode) => this.deletedFiles.isRetained(inode));
     const abandoned = chosen.filter((inode) => isAbandoned(machine.leases.holderOf(inode)));
     // A file whose rows a remote store cannot supply now is left for a later check.
-    for (const inode of new Set([...abandoned, ...failed])) machine.misses.orMiss(() => leaseManager.release(inode));
+    for (const inode of new Set([...abandoned, ...failed, ...deleted]))
+      machine.misses.orMiss(() => leaseManager.release(inode));
     for (const each of blocks.recoveriesWithoutDatanodes().slice(0, MAX_RELEASES_PER_CHECK))
       leaseManager.closeWithoutReplicas(each);
     leaseManager.softExpired = soft;

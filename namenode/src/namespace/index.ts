@@ -144,10 +144,12 @@ export {
 export { compareNamespaces, namespaceEntryBatches } from './reads/compare-namespaces.js';
 export { type ContentSummary, getContentSummary, getQuotaUsage } from './reads/content-summary.js';
 export {
+  isRetainedInode,
   listDeleted,
   permissionScanBeforeUndelete,
   resolveRelativePath,
   retainedDeletionSpace,
+  retainedReservationBytes,
   undeletePathOf,
   undeletePathOfInode,
 } from './reads/deleted-entries.js';
@@ -286,6 +288,7 @@ export {
   s3AccessKeyIdsOfUser,
 } from './tokens/s3-keys.js';
 export { aclOf, rootXAttrs, xattrsOf } from './tree/attributes.js';
+export { displayPathOf } from './tree/display-path.js';
 export { blockSizeBeforeEcConversion, ecConversionCopyName, hasEcConversions } from './tree/ec-conversions.js';
 export { enabledEcPolicies, listEcPolicies } from './tree/ec-policies.js';
 export { type Edek, type EncryptionZone, ZONE_XATTR, zoneRootedAt } from './tree/encryption.js';

@@ -139,6 +139,11 @@ export function inheritedPolicyUsageOf(directory: Directory): LengthAndSpaceTota
   return rest;
 }
 
+/** The bytes by which the open files below a directory may still grow. */
+export function growthBytesOf({ byPolicy: [first] }: Directory): number {
+  return first?.policy === GROWTH ? totalLengthBytes(first) : 0;
+}
+
 /** The number of inodes below a directory that only snapshots still have. */
 export function snapshotOnlyInodeCountOf({ byPolicy }: Directory): number {
   const last = byPolicy.at(-1);

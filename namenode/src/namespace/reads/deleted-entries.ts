@@ -2,6 +2,7 @@ import { isFailure } from '@rfs/base/failure';
 import { failure } from '@rfs/protocol/exceptions';
 import type { DeletionRecord } from '../../generated/command.js';
 import { type Inode, InodeKind, isRetainedAfterDelete, pathOf } from '../inodes/inode.js';
+import { growthBytesOf } from '../inodes/usage.js';
 import { Access } from '../permissions/access.js';
 import { checkRenameKeepsDenyPolicies } from '../permissions/authorization.js';
 import type { Caller } from '../permissions/caller.js';
@@ -39,6 +40,18 @@ const NOTHING: SubtreeSpaceUsage = { lengthBytes: 0, spaceBytes: 0, files: 0, di
 export function retainedDeletionSpace(tree: InodeTree): SubtreeSpaceUsage {
   const root = tree.retainedRoot();
   return root === undefined ? NOTHING : spaceOfInode(root);
+}
+
+/** The bytes that the open blocks of retained files reserve beyond their known lengths. */
+export function retainedReservationBytes(tree: InodeTree): number {
+  const root = tree.retainedRoot();
+  return root === undefined ? 0 : growthBytesOf(root);
+}
+
+/** True for a retained inode, including one inside a deleted directory. */
+export function isRetainedInode(tree: InodeTree, id: number): boolean {
+  const inode = tree.byIdOrRetained(id);
+  return inode !== undefined && isRetainedAfterDelete(inode);
 }
 
 /** A page of the entries deleted from a directory that the caller may list, excluding those hidden from the caller. */

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { dfsClientOf, ProcessCluster, runRfsInProcess } from '../cluster/index.js';
+import { dfsClientOf, ProcessCluster, runRfsInProcess, until } from '../cluster/index.js';
 import { RecoveryGuideRunner } from './guide.fixture.js';
 
 test('the commands of the guide bring back what was deleted, and purge it', async (t) => {
@@ -27,14 +27,29 @@ test('the commands of the guide bring back what was deleted, and purge it', asyn
   await guide.run('rfs fs -undelete -since', environment);
   assert.equal((await runRfsInProcess(['fs', '-cat', file], environment)).out, 'rows');
 
-  // Spark replaces a partition by a rename.
-  await client.delete('/warehouse/sales/2026', true);
-  await client.mkdirs('/warehouse/sales/2026');
+  // Spark's dynamic overwrite deletes each partition, and renames a new one to its path.
+  const partitions = ['/warehouse/sales/day=1', '/warehouse/sales/day=2'];
+  for (const partition of partitions) {
+    await (await client.create(`${partition}/good`)).close();
+    await client.delete(partition, true);
+    await (await client.create(`${partition}/bad`)).close();
+  }
   const skipped = await runRfsInProcess(['fs', '-undelete', '-since', '30m', '/warehouse/sales'], environment);
-  assert.equal(skipped.code, 1);
-  assert.match(skipped.err, /\/warehouse\/sales\/2026/);
-  await client.rename('/warehouse/sales/2026', '/replaced');
-  await client.deleted.undelete('/warehouse/sales/2026');
+  assert.deepEqual([skipped.code, skipped.err.match(/\/warehouse\/sales\/day=\d/g)], [1, partitions]);
+  for (const step of ['rfs fs -mkdir', 'rfs fs -mv', 'rfs fs -undelete -since']) await guide.run(step, environment);
+  for (const partition of partitions) {
+    assert.deepEqual(await Array.fromAsync(client.list(partition), ({ path }) => path), [`${partition}/good`]);
+  }
+
+  const open = await client.create('/open');
+  await open.write(Buffer.from('flushed'));
+  await open.hsync();
+  await client.delete('/open', false);
+  await until('the recovery of the deleted file', async () =>
+    (await Array.fromAsync(client.deleted.list('/'))).some(({ lengthBytes }) => lengthBytes === 7),
+  );
+  open.abort();
+  assert.match((await runRfsInProcess(['doctor'], environment)).out, /Deleted files take 7 \(7 B\)/);
 
   await client.delete('/warehouse', true);
   assert.match((await runRfsInProcess(['doctor'], environment)).out, /undeleted for 1 day. Deleted files take [1-9]/);
