@@ -61,10 +61,16 @@ export function checkQuotaForNewInodes(from: Directory, inodes: number): Refusal
   }
 }
 
-/** Checks the quotas for more bytes in a file, with their replicas or parity. */
+/** Checks the quotas for more bytes in a file, with their replicas or parity. A sentence follows HDFS's refusal. */
 export function checkQuotaForFileGrowth(file: File, bytes: number): Refusal | undefined {
   const space = bytes > 0 ? spaceConsumedByBlock(file.redundancy, bytes) : 0;
-  return checkQuota(file.parent, 0, space, null, growthByStorageType(file, bytes, space));
+  const refusal = checkQuota(file.parent, 0, space, null, growthByStorageType(file, bytes, space));
+  if (refusal === undefined) return undefined;
+  const reserved = withUnit(spaceConsumedByBlock(file.redundancy, file.blockCapacityBytes));
+  return failure(
+    refusal.code,
+    `${refusal.message}. Until it is closed, a file reserves a whole block with its replicas or parity: ${reserved} for this one`,
+  );
 }
 
 /** DirectoryWithQuotaFeature.verifyQuotaByStorageType */
