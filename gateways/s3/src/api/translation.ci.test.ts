@@ -499,3 +499,57 @@ test('a plus in the source of a copy is a space', async () => {
     }
   }
 });
+
+test('an unfinished upload makes no prefix, and a private directory still does', async () => {
+  await s3.ok('PUT', '/tables', { headers: { 'x-amz-acl': 'authenticated-read' } });
+  for (const key of ['gone/day=1/old', 'dotted/.crc', 'late/a/old', 'late/b/new', 'private/.crc'])
+    await s3.ok('PUT', `/tables/${key}`);
+  const completion = await s3.upload('/tables/gone/day=1/new', ['rows']);
+  await touch('/tables/late/a/.s3-staging-1');
+  for (const key of ['gone/day=1/old', 'late/a/old']) await s3.ok('DELETE', `/tables/${key}`);
+  await s3.hdfs().setPermission('/tables/private', 0o700);
+  const prefixes = async (prefix: string): Promise<string[]> =>
+    (await s3.ok('GET', '/tables', { user: 'bob', query: { prefix, delimiter: '/' } })).all('Prefix').slice(1);
+  assert.deepEqual(await prefixes('gone/'), []);
+  assert.deepEqual(await prefixes('late/'), ['late/b/']);
+  assert.deepEqual(await prefixes(''), ['dotted/', 'late/', 'private/']);
+  await s3.ok('POST', '/tables/gone/day=1/new', completion);
+  assert.deepEqual(await prefixes('gone/'), ['gone/day=1/']);
+});
+
+test('a listing reads no partition, and one of uploads only those with an upload', async (t) => {
+  for (let day = 0; day < 5; day++) await touch(`/lake/t/day=${day}/part`);
+  await s3.upload('/lake/t/day=3/new', []);
+  const pages = t.mock.method(s3.hdfs().entries, 'page');
+  const readBy = async (query: Record<string, string>): Promise<[string[], string[]]> => {
+    pages.mock.resetCalls();
+    const keys = (await s3.ok('GET', '/lake', { query })).all('Key');
+    return [keys, [...new Set(pages.mock.calls.map(({ arguments: [path] }) => path))]];
+  };
+  assert.deepEqual(await readBy({ uploads: '' }), [['t/day=3/new'], ['/lake', '/lake/t', '/lake/t/day=3']]);
+  assert.deepEqual(await readBy({ prefix: 't/', delimiter: '/' }), [[], ['/lake/t']]);
+});
+
+test('user metadata outside ASCII is returned as in the example of AWS', async () => {
+  await s3.ok('PUT', '/encoded');
+  await s3.ok('PUT', '/encoded/f', { query: { 'x-amz-meta-a': 'ÄMÄZÕÑ S3', 'x-amz-meta-b': 'plain' }, expiresIn: 60 });
+  const { headers } = await s3.ok('HEAD', '/encoded/f');
+  assert.deepEqual(
+    [headers['x-amz-meta-a'], headers['x-amz-meta-b']],
+    ['=?UTF-8?B?w4PChE3Dg8KEWsODwpXDg8KRIFMz?=', 'plain'],
+  );
+});
+
+test('the checksum of an empty body is ignored only in a URL', async () => {
+  await s3.ok('PUT', '/handed');
+  const ofNothing = { 'x-amz-checksum-crc32': 'AAAAAA==', 'x-amz-sdk-checksum-algorithm': 'CRC32' };
+  const put = (query: Record<string, string>): Promise<string | number> =>
+    s3.outcome('PUT', '/handed/f', { query, body: 'rows', expiresIn: 60 });
+  assert.equal(await put(ofNothing), 200);
+  assert.equal(await put({ 'x-amz-checksum-sha256': digest('sha256', '') }), 200);
+  assert.equal(await put({ 'x-amz-checksum-sha256': digest('sha256', 'other') }), 'BadDigest');
+  assert.equal(await s3.outcome('PUT', '/handed/f', { headers: ofNothing, body: 'rows' }), 'BadDigest');
+  const completion = await s3.upload('/handed/f', ['rows']);
+  assert.equal(await put({ ...ofNothing, ...completion.query, partNumber: '1' }), 200);
+  await s3.ok('POST', '/handed/f', completion);
+});

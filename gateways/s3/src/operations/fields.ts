@@ -105,6 +105,15 @@ export function cannedAclOf({ request, bucket }: S3RequestContext): CannedAcl | 
   return acl;
 }
 
+/**
+ * A stored header as it is sent. User metadata outside ASCII becomes an encoded word (RFC 2047). As at AWS, each stored
+ * byte counts as one character (Amazon S3 User Guide, "Working with object metadata").
+ */
+export function responseHeaderValue(name: string, stored: string): string {
+  const needsEncoding = name.startsWith(USER_METADATA) && /[^\t -~]/.test(stored);
+  return needsEncoding ? `=?UTF-8?B?${Buffer.from(stored).toString('base64')}?=` : stored;
+}
+
 function storedHeaders({ headers }: S3Request): NameValuePairs {
   const stored: [string, string][] = [];
   let userBytes = 0;

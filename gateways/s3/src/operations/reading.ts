@@ -21,7 +21,15 @@ import {
   unpackParts,
 } from '../store/index.js';
 import type { S3RequestContext } from './call.js';
-import { checksumHeaders, checksumXmlFields, etagHeaders, lastModified, parsePageSize, quoteEtag } from './fields.js';
+import {
+  checksumHeaders,
+  checksumXmlFields,
+  etagHeaders,
+  lastModified,
+  parsePageSize,
+  quoteEtag,
+  responseHeaderValue,
+} from './fields.js';
 import { partNumberOf } from './multipart.js';
 
 /** Bytes of an object. */
@@ -117,7 +125,7 @@ function headersOf({ query }: S3Request, object: S3Object): Headers {
     'accept-ranges': 'bytes',
     'content-type': isDirectoryKey(key) ? 'application/x-directory' : 'binary/octet-stream',
   };
-  for (const [name, value] of stored) headers[name] = value;
+  for (const [name, value] of stored) headers[name] = responseHeaderValue(name, value);
   if (tags.length > 0) headers['x-amz-tagging-count'] = tags.length;
   for (const name of OVERRIDABLE) {
     const text = query.get(`response-${name}`);

@@ -138,7 +138,18 @@ export class RequestPayload {
     if (sha256 !== undefined && sha256.digest('hex') !== payloadHash) {
       throw new S3Error('XAmzContentSHA256Mismatch', 'The body does not have the SHA-256 in x-amz-content-sha256.');
     }
-    this.verify(digester.digest(), this.trailerIn(trailers) ?? checksum?.value);
+    this.verify(digester.digest(), this.trailerIn(trailers) ?? (await this.expectedValueOf(checksum)));
+  }
+
+  /**
+   * AWS's SDK for JavaScript presigns an upload before it has the body, and puts the checksum of no bytes into the URL.
+   * AWS ignores all checksums in a URL, and rfs only that one.
+   */
+  private async expectedValueOf(checksum: DeclaredChecksum | undefined): Promise<string | undefined> {
+    if (checksum === undefined) return undefined;
+    const { algorithm, value } = checksum;
+    if (value === undefined || this.request.query.get(CHECKSUM + algorithm.toLowerCase()) !== value) return value;
+    return (await EtagAndChecksumHasher.start(algorithm)).digest().checksum?.value === value ? undefined : value;
   }
 
   private trailerIn(trailers: ReadonlyMap<string, string> = new Map()): string | undefined {

@@ -3,6 +3,7 @@ import { forEachConcurrently } from '@rfs/base/collections';
 import { pause } from '@rfs/base/env';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
+import { isRefusal } from '../errors/index.js';
 import { type Bucket, isDirectory, keySegmentOf, successorKey } from './bucket.js';
 import { invalidKeyReason, MAX_KEY_BYTES } from './keys.js';
 import { entryToS3Object, LISTING_XATTRS, objectWithVisibleLength, type S3Object } from './objects.js';
@@ -78,7 +79,7 @@ async function withVisibleLengths(bucket: Bucket, listed: readonly S3Object[]): 
   return objects;
 }
 
-/** A depth-first walk. It reads no directory that lies before the marker or below a common prefix. */
+/** A depth-first walk. It reads no directory that lies before the marker, or below a common prefix that is known to exist. */
 class KeyWalk {
   readonly listing: Listing = { objects: [], commonPrefixes: [], nextMarker: undefined };
   count = 0;
@@ -110,7 +111,7 @@ class KeyWalk {
       const skipTo = rest.slice(0, rest.indexOf('/') + 1 || rest.length);
       if (compareUtf8(skipTo, from) > 0) from = skipTo;
       const limit = Math.max(query.maxKeys - this.count + 1, MIN_PAGE_ENTRIES);
-      const range = { query: { xattrNames: LISTING_XATTRS }, prefix, from, limit };
+      const range = { query: { xattrNames: LISTING_XATTRS, probesFiles: query.delimiter !== '' }, prefix, from, limit };
       const page = await bucket.client.entries.page(bucket.pathOf(directoryKey), range);
       for (const entry of page?.entries ?? []) {
         if (this.listing.nextMarker !== undefined) return;
@@ -118,11 +119,22 @@ class KeyWalk {
         if (isStagingName(entry.name)) await removeStagedIfAbandoned(bucket, directoryKey, entry);
         else {
           this.offer(key, entry);
-          if (entry.childCount > 0 && this.wantsKeysBelow(key)) await this.walk(key, '');
+          if (entry.childCount > 0 && this.wantsKeysBelow(key)) await this.descend(key, entry);
         }
       }
       if (!page?.hasMore) return;
       from = successorKey(keySegmentOf(page.entries.at(-1)!));
+    }
+  }
+
+  private async descend(directoryKey: string, entry: RfsEntryProto): Promise<void> {
+    try {
+      await this.walk(directoryKey, '');
+    } catch (error) {
+      // A common prefix is listed also for a user who may not look below it.
+      const isPrefix = commonPrefixOf(directoryKey, this.query) !== undefined;
+      if (!isPrefix || !isRefusal(error, 'AccessControlException')) throw error;
+      this.offer(directoryKey, { ...entry, mayLackFiles: undefined });
     }
   }
 
@@ -134,7 +146,8 @@ class KeyWalk {
     if (compareUtf8(key, this.bound) < 0) return;
     const object = entryToS3Object(key, entry);
     const commonPrefix = commonPrefixOf(key, this.query);
-    if (object === undefined && (commonPrefix === undefined || entry.childCount === 0)) return;
+    // The children may all be unfinished uploads. If that is possible, the first object below offers the common prefix.
+    if (object === undefined && (commonPrefix === undefined || entry.childCount === 0 || entry.mayLackFiles)) return;
     if (this.count === this.query.maxKeys) {
       this.listing.nextMarker = this.last;
       return;

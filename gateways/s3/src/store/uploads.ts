@@ -163,8 +163,8 @@ export async function partsOf(bucket: Bucket, upload: Upload): Promise<Map<numbe
 }
 
 /**
- * The uploads to keys with a prefix, sorted by key and age. It reads all directories below the prefix that the user may
- * list, and removes what is abandoned in them.
+ * The uploads to keys with a prefix, sorted by key and age. An upload is a directory, so the search reads only the
+ * directories that have subdirectories, if the user may list them. It removes what is abandoned in those.
  * @param isWanted false ends the search early
  */
 export async function findUploads(bucket: Bucket, prefix: string, isWanted: () => boolean): Promise<Upload[]> {
@@ -175,7 +175,7 @@ export async function findUploads(bucket: Bucket, prefix: string, isWanted: () =
       for await (const entry of bucket.children(directoryKey, namePrefix, ['s3.upload'])) {
         if (!isWanted()) return;
         if (!isStagingName(entry.name)) {
-          if (entry.childCount > 0) await search(`${directoryKey}${entry.name}/`, '');
+          if (entry.childCount > 0 && !entry.hasOnlyFiles) await search(`${directoryKey}${entry.name}/`, '');
         } else if (!(await removeStagedIfAbandoned(bucket, directoryKey, entry))) {
           const upload = uploadOf(directoryKey, entry.name.slice(S3_STAGING_PREFIX.length), entry);
           if (upload?.key.startsWith(prefix)) found.push(upload);

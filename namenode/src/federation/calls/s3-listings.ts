@@ -18,7 +18,7 @@ export function* federatedS3DirectoryEntry(
   const entries = responses.flatMap(({ entry }) => entry ?? []);
   const childCount = sumResponseField(entries, 'childCount') - (entries.length - 1) * children.size;
   const modifiedMs = maxOf(entries.map((entry) => entry.modifiedMs));
-  return { entry: entries[0] && { ...entries[0], childCount, modifiedMs } };
+  return { entry: entries[0] && { ...entries[0], childCount, modifiedMs, hasOnlyFiles: undefined } };
 }
 
 /** A listing page of a divided directory, in S3 key order. */
@@ -38,7 +38,9 @@ export function* federatedS3KeyListing(
     if (isFailure(found) && hasSubcode(found, 'NOT_HERE')) throw new FailureError(found);
     // If its owner is down, the directory must not appear empty, because S3 has no empty prefixes.
     const { childCount = 1, modifiedMs = copy.modifiedMs } = (isFailure(found) ? undefined : found.entry) ?? {};
-    entries[at] = { ...copy, childCount, modifiedMs };
+    // The copy knows only the children in its own nameservice.
+    const mayLackFiles = isFailure(found) ? undefined : query.probesFiles;
+    entries[at] = { ...copy, childCount, modifiedMs, mayLackFiles, hasOnlyFiles: undefined };
   }
   return { page: { entries, hasMore } };
 }

@@ -24,6 +24,8 @@ import { hasCustomDirectorySettings } from './custom-directory-settings.js';
 /** A page ends when its attributes have this size. */
 const PAGE_XATTR_BYTES = 1 << 20;
 const MAX_XATTR_NAMES = 8;
+/** The number of directories that `findsFileBelow` reads at most. */
+const MAX_PROBED_DEPTH = 8;
 /** The path resolution errors that mean that the path does not exist. */
 const MISSING: ReadonlySet<string> = new Set(['ParentNotDirectoryException', 'SnapshotAccessControlException']);
 
@@ -115,6 +117,24 @@ function firstKey({ keys }: InodeTree, directory: Directory, from: string): Uint
   ]);
 }
 
+/** Follows the first child of each directory. Names that sort before a slash, as all staged ones do, are passed over. */
+function findsFileBelow(tree: InodeTree, top: Directory): boolean {
+  let at: Inode | undefined = top;
+  for (let depth = 0; depth < MAX_PROBED_DEPTH && at?.kind === InodeKind.DIRECTORY; depth++)
+    at = firstChildOf(tree, at);
+  return at?.kind === InodeKind.FILE;
+}
+
+function firstChildOf(tree: InodeTree, directory: Directory): Inode | undefined {
+  let child: Inode | undefined;
+  const [first, end] = [firstKey(tree, directory, '/'), tree.keys.to(TablePrefix.ENTRIES, directory.id)];
+  visitEntriesOrPause(tree.store, first, end, (key, value) => {
+    child = tree.peek(directory, entryNameInRowKey(key), value);
+    return false;
+  });
+  return child;
+}
+
 function entryOf(
   tree: InodeTree,
   caller: Caller,
@@ -125,6 +145,7 @@ function entryOf(
   const wanted = query.xattrNames.slice(0, MAX_XATTR_NAMES);
   const isFile = inode.kind === InodeKind.FILE;
   const isEmpty = inode.kind === InodeKind.DIRECTORY && inode.childCount === 0;
+  const hasChildren = inode.kind === InodeKind.DIRECTORY && inode.childCount > 0;
   return {
     name,
     fileType: inode.kind,
@@ -135,6 +156,8 @@ function entryOf(
     owner: tree.names.text(inode.owner),
     childCount: inode.kind === InodeKind.DIRECTORY ? inode.childCount : 0,
     isOpen: isFile && inode.underConstruction,
+    mayLackFiles: (hasChildren && query.probesFiles && !findsFileBelow(tree, inode)) || undefined,
+    hasOnlyFiles: (hasChildren && inode.directoryCount === 0) || undefined,
     hasOwnSettings:
       isEmpty && query.umask !== undefined
         ? hasCustomDirectorySettings(tree, caller, inode, query.umask, wanted)
