@@ -99,6 +99,7 @@ export const clusterCalls = {
         rfsFutureBlocks: deps.blocks.safeMode.futureBlockCount,
         rfsRepairRemainingBytes: stats.repairRemainingBytes,
         rfsRepairBytesPerSecond: stats.repairBytesPerSecond,
+        rfsRepairRemainingMs: stats.repairRemainingMs,
       });
     },
   },

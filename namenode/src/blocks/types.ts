@@ -259,6 +259,8 @@ export interface ClusterStats {
   readonly repairRemainingBytes: number;
   /** The recent rate at which they shrink; 0 if it is not known yet, or the repair makes no progress. */
   readonly repairBytesPerSecond: number;
+  /** The estimated time until they are written; 0 if there is no rate. */
+  readonly repairRemainingMs: number;
   readonly pendingDeletionBlocks: number;
   readonly postponedBlocks: number;
   readonly excessReplicas: number;

@@ -228,6 +228,7 @@ export class BlockRepairs {
       timedOutReconstructions: this.timedOutCount,
       repairRemainingBytes: this.backlog.remainingBytes,
       repairBytesPerSecond: this.backlog.bytesPerSecond(nowMs),
+      repairRemainingMs: this.backlog.remainingMs(nowMs),
     };
   }
 

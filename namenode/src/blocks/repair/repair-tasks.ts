@@ -13,9 +13,8 @@ import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement, PlacementRequest } from '../placement/index.js';
 import type { DatanodeRepairStatus, HeartbeatReport } from '../types.js';
 import type { BlockRepairs } from './block-repairs.js';
+import { REPLICA_OVERHEAD_BYTES } from './repair-backlog.js';
 
-/** The cost of a replica in addition to its bytes: a hard disk transfers this much in the time of a seek. */
-const REPLICA_OVERHEAD_BYTES = 1024 * 1024;
 /** Blocks of the highest priority may fill a window this many times, so that they never wait for other blocks. */
 const URGENT_UTILIZATION = 4;
 /** The shortest interval between the heartbeats of a datanode that repairs, and between rounds of the scheduler. */

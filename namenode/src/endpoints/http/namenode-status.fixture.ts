@@ -119,6 +119,7 @@ export const TEST_NAMENODE_STATUS: NamenodeStatusSnapshot = {
     pendingReconstructionBlocks: 0,
     repairRemainingBytes: 0,
     repairBytesPerSecond: 0,
+    repairRemainingMs: 0,
     timedOutReconstructions: 0,
     pendingDeletionBlocks: 0,
     postponedBlocks: 0,

@@ -145,6 +145,7 @@ test('the overview shows since when a datanode is dead, and the remaining time o
       deadDatanodes: 1,
       repairRemainingBytes: 3 * 2 ** 30,
       repairBytesPerSecond: 2 ** 24,
+      repairRemainingMs: 192_000,
     },
   });
   assert.equal(state.level, 'warning');

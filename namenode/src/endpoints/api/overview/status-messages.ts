@@ -550,8 +550,7 @@ function fullDatanodes(datanodes: readonly DatanodeStatusSnapshot[]): HealthFind
 export function repairProgress(stats: NamenodeStatusSnapshot['stats']): ClusterOverview['healing'] {
   const { repairRemainingBytes: remainingBytes, repairBytesPerSecond: bytesPerSecond } = stats;
   if (stats.lowRedundancyBlocks + remainingBytes === 0) return null;
-  const remainingMs = bytesPerSecond === 0 ? null : Math.round((1000 * remainingBytes) / bytesPerSecond);
-  return { remainingBytes, bytesPerSecond, remainingMs };
+  return { remainingBytes, bytesPerSecond, remainingMs: stats.repairRemainingMs || null };
 }
 
 function healing({ snapshot, replication }: ClusterHealthInputs): HealthFinding[] {

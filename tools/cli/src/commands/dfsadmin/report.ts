@@ -121,7 +121,7 @@ function repairLines(stats: GetFsStatsResponseProto): string[] {
     'Repair:',
     `\tBytes to copy: ${formatBytesWithUnit(remainingBytes)}`,
     `\tBytes per second: ${formatBytesWithUnit(rate)}`,
-    `\tEstimated time: ${rate === 0 ? 'unknown' : approximateDuration((1000 * remainingBytes) / rate)}`,
+    `\tEstimated time: ${stats.rfsRepairRemainingMs ? approximateDuration(stats.rfsRepairRemainingMs) : 'unknown'}`,
   ];
 }
 
