@@ -1,5 +1,5 @@
 import { javaDouble } from '@rfs/base/java-text';
-import type { JmxObject } from '@rfs/base/jmx';
+import { type JmxObject, unknownJmxAttributes } from '@rfs/base/jmx';
 import { type HistogramSeries, RecentAverage } from '@rfs/base/metrics';
 import type { ReportLatencies } from '../namenodes/index.js';
 import type { ScanCounters } from '../scanner/index.js';
@@ -69,6 +69,9 @@ export function createActivityBeanReader(source: ActivityBeanSource): () => JmxO
       EcInvalidReconstructionTasks: reconstructions?.invalid ?? 0,
       EcReconstructionBytesWritten: reconstructions?.bytes ?? 0,
       ...Object.fromEntries(rates.flatMap((read) => read(nowMs))),
+      ...unknownJmxAttributes(`BlocksReplicated BlocksGetLocalPathInfo
+        SendDataPacketBlockedOnNetworkNanosNumOps SendDataPacketBlockedOnNetworkNanosAvgTime
+        SendDataPacketTransferNanosNumOps SendDataPacketTransferNanosAvgTime`),
     };
   };
 }

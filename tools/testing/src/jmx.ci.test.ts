@@ -11,7 +11,8 @@ const READ_FROM_BOTH = {
   Runtime: 'StartTime Uptime',
   Memory: 'HeapMemoryUsage NonHeapMemoryUsage',
   Scavenge: 'CollectionCount CollectionTime',
-  JvmMetrics: 'MemHeapUsedM MemHeapMaxM GcCount GcTimeMillis GcNumWarnThresholdExceeded GcTotalExtraSleepTime',
+  JvmMetrics:
+    'MemHeapUsedM MemHeapMaxM GcCount GcTimeMillis GcNumWarnThresholdExceeded GcTotalExtraSleepTime ThreadsBlocked',
 };
 const READ_FROM_NAMENODES = {
   ...READ_FROM_BOTH,
@@ -21,14 +22,14 @@ const READ_FROM_NAMENODES = {
     LastCheckpointTime TransactionsSinceLastCheckpoint ExpiredHeartbeats NumTimedOutPendingReconstructions TotalLoad`,
   FSNamesystemState:
     'CapacityUsed CapacityRemaining NumLiveDataNodes NumDeadDataNodes NumStaleDataNodes VolumeFailuresTotal',
-  NameNodeActivity: 'SyncsAvgTime StorageBlockReportAvgTime FilesCreated',
+  NameNodeActivity: 'SyncsAvgTime StorageBlockReportAvgTime FilesCreated FilesDeleted',
   RpcActivity:
     'RpcQueueTimeAvgTime RpcProcessingTimeAvgTime CallQueueLength NumOpenConnections RpcAuthenticationFailures',
 };
 const READ_FROM_DATANODES = {
   ...READ_FROM_BOTH,
   FSDatasetState: 'Capacity Remaining DfsUsed NumFailedVolumes',
-  DataNodeActivity: `BytesRead BytesWritten BlocksRemoved DatanodeNetworkErrors VolumeFailures HeartbeatsAvgTime
+  DataNodeActivity: `BytesRead BytesWritten BlocksReplicated BlocksRemoved DatanodeNetworkErrors VolumeFailures HeartbeatsAvgTime
     ReadBlockOpAvgTime WriteBlockOpAvgTime FlushNanosAvgTime FsyncNanosAvgTime PacketAckRoundTripTimeNanosAvgTime`,
 };
 
@@ -76,7 +77,7 @@ describe('what monitoring reads from /jmx', () => {
     let found: Attributes | undefined;
     await until('a leader', async () => {
       found = (await Promise.all(cluster.description.namenodes.map(jmx))).find(
-        (each) => 'FSNamesystem/MissingBlocks' in each,
+        (each) => each['FSNamesystem/MissingBlocks'] !== -1,
       );
       return found !== undefined;
     });
@@ -103,11 +104,13 @@ describe('what monitoring reads from /jmx', () => {
       actors.find(({ NamenodeAddress }) => NamenodeAddress === follower.rpc)?.NamenodeHaState,
     ];
     assert.deepEqual(states, Array(6).fill('standby'));
-    assert.deepEqual(absent(attributes, READ_FROM_NAMENODES), [
-      'NameNodeInfo/CorruptFiles',
-      'FSNamesystem/MissingBlocks',
-      'FSNamesystem/UnderReplicatedBlocks',
-    ]);
+    assert.deepEqual(absent(attributes, READ_FROM_NAMENODES), []);
+    for (const name of ['MissingBlocks', 'CorruptBlocks', 'UnderReplicatedBlocks', 'PendingReplicationBlocks'])
+      assert.equal(attributes[`FSNamesystem/${name}`], -1, name);
+    assert.deepEqual(
+      [attributes['NameNodeInfo/CorruptFiles'], attributes['NameNodeInfo/CorruptFilesCount']],
+      [null, -1],
+    );
 
     await rfs('haadmin', '-transfer', follower.id);
     const name = 'NameNodeStatus/LastHATransitionTime';

@@ -19,7 +19,9 @@ test('monitoring tools find the uptime, the memory and the threads of the proces
   assert.equal(runtime.Name, `${process.pid}@here`);
   assert.ok(runtime.Uptime > 0 && runtime.Uptime < 3_600_000, 'in ms');
   assert.equal(runtime.StartTime + runtime.Uptime, SERVER.nowMs());
-  const { used, committed, max } = (await request('java.lang:type=Memory')).HeapMemoryUsage;
+  const { HeapMemoryUsage, NonHeapMemoryUsage } = await request('java.lang:type=Memory');
+  const { used, committed, max } = HeapMemoryUsage;
+  assert.deepEqual([HeapMemoryUsage.init, NonHeapMemoryUsage.init, NonHeapMemoryUsage.max], [-1, -1, -1]);
   assert.ok(0 < used && used <= committed && committed <= max);
   const jvm = await request('Hadoop:service=DataNode,name=JvmMetrics');
   assert.ok(Math.abs(jvm.MemHeapUsedM - used / 2 ** 20) < 10, 'in MiB');

@@ -9,6 +9,7 @@ import {
   type ProcessMonitor,
 } from '../metrics/index.js';
 import { type Bean, makeBean } from './query.js';
+import { UNKNOWN_JMX_NUMBER, unknownJmxAttributes } from './unknown.js';
 
 const MIB = 1024 ** 2;
 const MS_PER_SECOND = 1000;
@@ -27,7 +28,7 @@ export interface ProcessBeanSource {
 /**
  * The beans about the process. Monitoring tools read the uptime and the memory of every daemon there. The names are
  * those of a Java process. The heap is that of JavaScript, and everything else in memory is "NonHeap". Attributes that
- * make no sense outside of Java are left out.
+ * only some JVMs have are left out.
  */
 export function createProcessJmxBeans({
   service,
@@ -52,8 +53,8 @@ export function createProcessJmxBeans({
     makeBean('java.lang:type=Memory', 'sun.management.MemoryImpl', () => {
       const { heap, other } = memory();
       return {
-        HeapMemoryUsage: { committed: heap.committed, max: heap.max, used: heap.used },
-        NonHeapMemoryUsage: { committed: other, used: other },
+        HeapMemoryUsage: { committed: heap.committed, init: UNKNOWN_JMX_NUMBER, max: heap.max, used: heap.used },
+        NonHeapMemoryUsage: { committed: other, init: UNKNOWN_JMX_NUMBER, max: UNKNOWN_JMX_NUMBER, used: other },
         ObjectName: 'java.lang:type=Memory',
       };
     }),
@@ -101,6 +102,8 @@ export function createProcessJmxBeans({
         GcNumWarnThresholdExceeded: pauses.longCount,
         GcNumInfoThresholdExceeded: pauses.count - pauses.longCount,
         GcTotalExtraSleepTime: Math.round(pauses.totalMs),
+        ...unknownJmxAttributes(`MemNonHeapMaxM ThreadsNew ThreadsRunnable ThreadsBlocked ThreadsWaiting
+          ThreadsTimedWaiting ThreadsTerminated LogFatal LogError LogWarn LogInfo`),
       };
     }),
   ];
@@ -118,7 +121,7 @@ function collectorBean(name: string, collections: GcPauseStats): Bean<unknown> {
 
 /** JSON has no NaN. Java returns -1 for values that the system does not report. */
 function known(count: number): number {
-  return Number.isNaN(count) ? -1 : count;
+  return Number.isNaN(count) ? UNKNOWN_JMX_NUMBER : count;
 }
 
 /** In bytes. */

@@ -1,5 +1,5 @@
 import { javaDouble } from '@rfs/base/java-text';
-import { compactJson, type JmxObject } from '@rfs/base/jmx';
+import { compactJson, type JmxObject, unknownJmxAttributes } from '@rfs/base/jmx';
 import { protocols } from '@rfs/protocol/rpc';
 import type { NamenodeStatusSnapshot, RpcMethodActivity } from './namenode-view.js';
 
@@ -60,6 +60,8 @@ export function nameNodeActivityBean({ hostName, rpc, journal }: NamenodeStatusS
     TransactionsNumOps: journal.entries,
     TransactionsBatchedInSync: journal.entries - journal.syncs,
     TotalFileOps: operations.reduce((sum, [, count]) => sum + count, 0),
+    ...unknownJmxAttributes(`FilesDeleted FilesInGetListingOps TransactionsAvgTime SafeModeTime FsImageLoadTime
+      GetEditNumOps GetEditAvgTime GetImageNumOps GetImageAvgTime PutImageNumOps PutImageAvgTime`),
   };
 }
 

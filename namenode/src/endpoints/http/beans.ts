@@ -1,5 +1,12 @@
 import { javaFloat } from '@rfs/base/java-text';
-import { type Bean, compactJson, createProcessJmxBeans, type JmxObject, makeBean } from '@rfs/base/jmx';
+import {
+  type Bean,
+  compactJson,
+  createProcessJmxBeans,
+  type JmxObject,
+  makeBean,
+  UNKNOWN_JMX_NUMBER,
+} from '@rfs/base/jmx';
 import { replicatedBlockStats } from '../../blocks/index.js';
 import { nameNodeActivityBean, rpcActivityBean, rpcDetailedActivityBean } from './activity-beans.js';
 import { countDatanodes, datanodeCountJmxAttributes, maintenanceJmxAttributes } from './datanode-counts.js';
@@ -19,7 +26,9 @@ import { type TopCallsReportReader, topUserOpCounts } from './top-users.js';
 const FS_NAMESYSTEM = 'org.apache.hadoop.hdfs.server.namenode.FSNamesystem';
 const GIB = 1024 ** 3;
 /** The attributes that come from the check of all blocks, which only the leader makes. */
-const FROM_CHECK = /Missing|LowRedundancy|UnderReplicated|CorruptFiles/;
+const FROM_CHECK = /Missing|LowRedundancy|UnderReplicated|Corrupt/;
+/** The attributes about repairs, which only the leader schedules. */
+const FROM_REPAIRS = /PendingReplication|PendingReconstruction|ScheduledReplication/;
 
 /**
  * The namenode's beans, with the names and types of the attributes in Apache 3.4.1. Things that do not exist in
@@ -50,11 +59,14 @@ function bean(
   attributes: Bean<NamenodeStatusSnapshot>['attributes'],
 ): Bean<NamenodeStatusSnapshot> {
   return makeBean(`Hadoop:service=NameNode,name=${name}`, modelerType, async (from) => {
-    const all = await attributes(from);
     // Apache's standby reports 0 for these attributes, which looks like a healthy cluster.
-    return from.hasCheckedAllBlocks
-      ? all
-      : Object.fromEntries(Object.entries(all).filter(([key]) => !FROM_CHECK.test(key)));
+    const isUnknown = (key: string): boolean =>
+      (!from.hasCheckedAllBlocks && FROM_CHECK.test(key)) || (from.role !== 'active' && FROM_REPAIRS.test(key));
+    return Object.fromEntries(
+      Object.entries(await attributes(from)).map(([key, value]) =>
+        isUnknown(key) ? [key, typeof value === 'number' ? UNKNOWN_JMX_NUMBER : null] : [key, value],
+      ),
+    );
   });
 }
 
@@ -110,7 +122,8 @@ async function nameNodeInfo(from: NamenodeStatusSnapshot): Promise<JmxObject> {
       active: storageTypes(from.nameDirs.active),
       failed: storageTypes(from.nameDirs.failed),
     }),
-    ...(corruptFiles && { CorruptFiles: compactJson(corruptFiles), CorruptFilesCount: corruptFiles.length }),
+    CorruptFiles: corruptFiles === undefined ? null : compactJson(corruptFiles),
+    CorruptFilesCount: corruptFiles?.length ?? UNKNOWN_JMX_NUMBER,
     NodeUsage: nodeUsageJmxAttribute(datanodes),
     NNStartedTimeInMillis: from.startedMs,
     NumberOfSnapshottableDirs: from.snapshottableDirectories,
