@@ -1,6 +1,6 @@
 import type { ConfServletResponse } from '@rfs/base/config';
 import type { JmxQuery } from '@rfs/base/jmx';
-import type { SlowOperation, TimeRange } from '@rfs/base/slow-operations';
+import type { SlowOperationList, TimeRange } from '@rfs/base/slow-operations';
 import type { ThreadChannel } from '@rfs/base/threads';
 import type { HttpPlugin } from '@rfs/protocol/http';
 
@@ -10,7 +10,7 @@ export interface MainThreadHttpPageCalls {
   metrics(): Promise<{ readonly type: string; readonly text: string }>;
   jmx(query: JmxQuery): Promise<string>;
   conf(accept: string | undefined, name: string | undefined): ConfServletResponse;
-  slowTransfers(range: TimeRange): SlowOperation[];
+  slowTransfers(range: TimeRange): SlowOperationList;
   /** True after a namenode has registered this datanode. */
   isReady(): boolean;
 }
@@ -42,7 +42,7 @@ export function datanodeMonitoringRoutes(
       const [sinceMs, untilMs] = [Number(query.sinceMs ?? 0), Number(query.untilMs ?? Number.POSITIVE_INFINITY)];
       if (!(sinceMs <= untilMs))
         return reply.code(400).send({ message: 'sinceMs and untilMs must be a range of times' });
-      return reply.send({ operations: await main.call('slowTransfers', { sinceMs, untilMs }) });
+      return reply.send(await main.call('slowTransfers', { sinceMs, untilMs }));
     });
     app.get('/health', async (_request, reply) => {
       const ready = await main.call('isReady');

@@ -11,6 +11,7 @@ joined by commas; and `more`, further settings. The value `settings` overrides a
   (printf "dfs.client.failover.proxy.provider.%s" $service) "org.apache.hadoop.hdfs.server.namenode.ha.ConfiguredFailoverProxyProvider"
   "ipc.client.rpc-timeout.ms" "60000"
   "ipc.client.connect.timeout" "5000"
+  "hadoop.caller.context.enabled" "true"
   "dfs.client.failover.random.order" "true"
   "dfs.client.block.write.replace-datanode-on-failure.min-replication" "2"
   "dfs.client.write.exclude.nodes.cache.expiry.interval.millis" "30000" }}

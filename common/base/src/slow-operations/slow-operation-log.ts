@@ -41,6 +41,21 @@ export interface TimeRange {
   readonly untilMs: number;
 }
 
+/** The records of a time range. */
+export interface SlowOperationList {
+  /** Users take turns, each with the slowest first. So the start of the list is fair too. */
+  readonly operations: SlowOperation[];
+  /** The number of records that may belong to the range, and were dropped because of a limit. */
+  readonly droppedCount: number;
+}
+
+interface Period {
+  readonly endMs: number;
+  readonly operations: SlowOperation[];
+  /** The number of dropped records, and the range that covers them. */
+  readonly dropped: { count: number; sinceMs: number; untilMs: number };
+}
+
 const LOG_PERIOD_MS = 10_000;
 const LINES_PER_PERIOD = 10;
 /** The record has the slowest operations of each period, so that a bad hour does not displace the rest of the day. */
@@ -82,12 +97,22 @@ function slowestFirst(a: SlowOperation, b: SlowOperation): number {
   return Number(a.isBelowThreshold === true) - Number(b.isBelowThreshold === true) || b.slowMs - a.slowMs;
 }
 
+/** Without block tokens, a datanode knows only the name of a client. */
+function accountOf({ user, clientName }: SlowOperation): string {
+  return user || clientName || '';
+}
+
+/** The number of operations that were slow by their thresholds. */
+export function countAboveThreshold(operations: readonly SlowOperation[]): number {
+  return operations.filter(({ isBelowThreshold }) => isBelowThreshold !== true).length;
+}
+
 /** Logs the slow operations of a daemon at a limited rate, and keeps the slowest recent ones in bounded memory. */
 export class SlowOperationLog {
   private readonly clock: Clock;
   private readonly log: Logger;
   /** Oldest first. A period begins with its first operation. */
-  private readonly periods: { readonly endMs: number; readonly operations: SlowOperation[] }[] = [];
+  private readonly periods: Period[] = [];
   private logPeriodEndMs = Number.NEGATIVE_INFINITY;
   private lines = 0;
   private omitted = 0;
@@ -114,13 +139,21 @@ export class SlowOperationLog {
     if (operation.isBelowThreshold !== true && !hasSimilarLine(earlier, operation)) this.write(operation, nowMs);
   }
 
-  /** The slowest recorded operations that overlap the range, slowest first. */
-  list({ sinceMs, untilMs }: TimeRange): SlowOperation[] {
-    return this.periods
+  /** The slowest recorded operations that overlap the range. */
+  list({ sinceMs, untilMs }: TimeRange): SlowOperationList {
+    const found = this.periods
       .flatMap(({ operations }) => operations)
       .filter(({ startMs, tookMs }) => startMs <= untilMs && startMs + tookMs >= sinceMs)
-      .sort(slowestFirst)
-      .slice(0, MAX_LISTED);
+      .sort(slowestFirst);
+    const inTurns = [...Map.groupBy(found, accountOf).values()]
+      .flatMap((own) => [...own.entries()])
+      .sort(([a], [b]) => a - b)
+      .map(([, operation]) => operation);
+    let droppedCount = countAboveThreshold(inTurns.slice(MAX_LISTED));
+    for (const { dropped } of this.periods) {
+      if (dropped.sinceMs <= untilMs && dropped.untilMs >= sinceMs) droppedCount += dropped.count;
+    }
+    return { operations: inTurns.slice(0, MAX_LISTED), droppedCount };
   }
 
   private removeEarlierReport({ startMs, block, operation }: SlowOperation): SlowOperation | undefined {
@@ -135,14 +168,28 @@ export class SlowOperationLog {
 
   private keep(operation: SlowOperation, nowMs: number): void {
     const { periods } = this;
-    if (nowMs >= (periods.at(-1)?.endMs ?? nowMs)) periods.push({ endMs: nowMs + RECORD_PERIOD_MS, operations: [] });
+    if (nowMs >= (periods.at(-1)?.endMs ?? nowMs)) {
+      const dropped = { count: 0, sinceMs: Number.POSITIVE_INFINITY, untilMs: Number.NEGATIVE_INFINITY };
+      periods.push({ endMs: nowMs + RECORD_PERIOD_MS, operations: [], dropped });
+    }
     if (periods.length > KEPT_PERIODS) periods.shift();
-    const { operations } = periods.at(-1)!;
+    const { operations, dropped } = periods.at(-1)!;
     if (operations.push(operation) <= KEPT_PER_PERIOD) return;
-    // The step with the most operations loses its fastest, so that many victims do not displace their one cause.
-    const counts = new Map<StepName, number>();
-    for (const { step } of operations) counts.set(step, (counts.get(step) ?? 0) + 1);
-    operations.sort((a, b) => counts.get(a.step)! - counts.get(b.step)! || slowestFirst(a, b)).pop();
+    // The busiest user loses the fastest operation of the most frequent step, so that neither one user displaces the
+    // others, nor many victims their one cause.
+    const [accounts, steps] = [Map.groupBy(operations, accountOf), Map.groupBy(operations, ({ step }) => step)];
+    const { isBelowThreshold, startMs, tookMs } = operations
+      .sort(
+        (a, b) =>
+          accounts.get(accountOf(a))!.length - accounts.get(accountOf(b))!.length ||
+          steps.get(a.step)!.length - steps.get(b.step)!.length ||
+          slowestFirst(a, b),
+      )
+      .pop()!;
+    if (isBelowThreshold === true) return;
+    dropped.count++;
+    dropped.sinceMs = Math.min(dropped.sinceMs, startMs);
+    dropped.untilMs = Math.max(dropped.untilMs, startMs + tookMs);
   }
 
   private write(operation: SlowOperation, nowMs: number): void {

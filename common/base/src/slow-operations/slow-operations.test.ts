@@ -56,15 +56,15 @@ test('the record keeps the slowest operations of each period, and a rare cause a
   const { time, log, record } = setUp();
   record({ operation: 'journalWrite', step: 'sync', slowMs: 5, path: 'x'.repeat(8000) });
   for (let slowMs = 100; slowMs < 200; slowMs++) record({ slowMs });
-  const kept = log.list(ALL_TIME);
+  const kept = log.list(ALL_TIME).operations;
   assert.deepEqual([kept.length, kept[0]?.slowMs, kept[30]?.slowMs], [32, 199, 169]);
   assert.deepEqual([kept[31]?.step, kept[31]?.path?.length], ['sync', 1024]);
   for (let period = 1; period <= 200; period++) {
     time.nowMs = period * 600_000;
     record({});
   }
-  assert.equal(log.list(ALL_TIME).length, 144);
-  assert.equal(log.list({ sinceMs: time.nowMs - 600_000, untilMs: time.nowMs - 1 }).length, 1);
+  assert.equal(log.list(ALL_TIME).operations.length, 144);
+  assert.equal(log.list({ sinceMs: time.nowMs - 600_000, untilMs: time.nowMs - 1 }).operations.length, 1);
 });
 
 test('a running transfer keeps one record, and is logged again only when its delay has about doubled', () => {
@@ -74,11 +74,32 @@ test('a running transfer keeps one record, and is logged again only when its del
     record({ operation: 'writeBlock', block: 'BP-1:blk_1_1', startMs: 0, step: 'disk', slowMs });
   }
   assert.deepEqual(
-    log.list(ALL_TIME).map(({ slowMs }) => slowMs),
+    log.list(ALL_TIME).operations.map(({ slowMs }) => slowMs),
     [700_000],
   );
   assert.deepEqual(
     lines.map(([, facts]) => Number(facts?.slowMs) / 1000),
     [5, 10, 20, 35, 70, 135, 265, 525],
   );
+});
+
+test('a busy user displaces no other user or client, and the dropped records of a range are counted', () => {
+  const { time, log, record } = setUp();
+  record({ user: 'ann' });
+  record({ clientName: 'DFSClient_1' });
+  for (let period = 0; period < 20; period++) {
+    time.nowMs = period * 600_000;
+    for (let i = 0; i < 40; i++) record({ user: 'bulk', slowMs: 100 });
+  }
+  const { operations, droppedCount } = log.list(ALL_TIME);
+  assert.deepEqual(
+    operations
+      .slice(0, 3)
+      .map(({ user, clientName }) => user ?? clientName)
+      .sort(),
+    ['DFSClient_1', 'ann', 'bulk'],
+  );
+  assert.deepEqual([operations.length, droppedCount], [500, 302]);
+  assert.equal(log.list({ sinceMs: 0, untilMs: 1 }).droppedCount, 10);
+  assert.equal(log.list({ sinceMs: 2, untilMs: 3 }).droppedCount, 0);
 });

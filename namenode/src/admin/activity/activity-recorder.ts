@@ -14,6 +14,8 @@ export interface ActivityRecorderSources {
   readonly fileCount: () => number;
   /** True when this namenode leads. Only the leader knows which blocks have too few replicas. */
   readonly leading: () => boolean;
+  /** See `TopCalls`. */
+  readonly displayPath?: (path: string) => string;
 }
 
 /** The activity of this namenode, and the state of the cluster, over time. */
@@ -33,7 +35,7 @@ export class ActivityRecorder {
 
   constructor(sources: ActivityRecorderSources) {
     this.sources = sources;
-    this.calls = new TopCalls(sources.clock);
+    this.calls = new TopCalls(sources.clock, sources.displayPath);
     this.sampledMs = sources.clock.monotonicMs();
     this.calls.tick();
   }

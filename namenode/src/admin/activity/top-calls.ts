@@ -92,11 +92,14 @@ export class TopCalls {
   /** The number of calls since the start. */
   total = 0;
   private readonly clock: Clock;
+  private readonly displayPath: (path: string) => string;
   private current: Minute = { number: -1, counts: new Counts(), calls: 0 };
   private minutes: Minute[] = [];
 
-  constructor(clock: Clock) {
+  /** @param displayPath converts a path to the form that its owner knows */
+  constructor(clock: Clock, displayPath: (path: string) => string = (path) => path) {
     this.clock = clock;
+    this.displayPath = displayPath;
   }
 
   /**
@@ -119,8 +122,16 @@ export class TopCalls {
   }
 
   /** Adds a call that stands for `calls` calls. They are not added to `total`. */
-  addSample(method: string, request: object, origin: Origin, calls: number): void {
-    count(this.current.counts, method, request, origin, calls);
+  addSample(method: string, request: object, { user, callerContext }: Origin, calls: number): void {
+    const { counts } = this.current;
+    counts.addCalls(user, method, calls);
+    if (callerContext) add(counts.jobs, jobOf(callerContext), calls);
+    const { src } = request as { readonly src?: unknown };
+    if (typeof src === 'string' && src.length <= MAX_COUNTED_PATH_LENGTH) {
+      const path = this.displayPath(src);
+      add(counts.directories, path.slice(0, Math.max(1, path.lastIndexOf('/'))), calls);
+    }
+    counts.thin();
   }
 
   /** The most frequent names of the last `minutes`. The oldest minute of the period is counted in part. */
@@ -174,16 +185,6 @@ function weightOf(number: number): number {
 function isSampled(number: number, each: number): boolean {
   const hash = Math.imul(Math.floor(number / each), 0x9e3779b9) >>> 22;
   return number % each === hash % each;
-}
-
-function count(counts: Counts, method: string, request: object, { user, callerContext }: Origin, calls: number): void {
-  counts.addCalls(user, method, calls);
-  if (callerContext) add(counts.jobs, jobOf(callerContext), calls);
-  const { src } = request as { readonly src?: unknown };
-  if (typeof src === 'string' && src.length <= MAX_COUNTED_PATH_LENGTH) {
-    add(counts.directories, src.slice(0, Math.max(1, src.lastIndexOf('/'))), calls);
-  }
-  counts.thin();
 }
 
 /**

@@ -71,8 +71,9 @@ export async function openTestApiServer(
   const { api, complete } = openAdminApi({
     service: MSYNC_ONLY_SERVICE_STUB,
     misses: new RowMissScope(),
-    slowOperations: { list: () => [] },
-    pathOfBlock: () => undefined,
+    slowOperations: { list: () => ({ operations: [], droppedCount: 0 }) },
+    fileOfBlock: () => undefined,
+    displayPath: (path) => path,
     clock: systemClock,
     view,
     group,

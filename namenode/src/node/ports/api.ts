@@ -9,7 +9,7 @@ import { describeRaftGroup } from '../../consensus/peers/index.js';
 import { checkNotExcluded } from '../../datanodes/index.js';
 import type { AdminApiOptions } from '../../endpoints/index.js';
 import { openAdminApi } from '../../endpoints/index.js';
-import { oldestEventLogIndex, pathOf } from '../../namespace/index.js';
+import { displayPathOf, oldestEventLogIndex, pathOf } from '../../namespace/index.js';
 import type { Namenode } from './namenode.js';
 
 /** What the API shares with the other services of the HTTP port. */
@@ -24,7 +24,8 @@ export function adminApiOf(namenode: Namenode, { view, requestPeer, nameservices
     misses: core.machine.misses,
     checkState: core.checkState,
     slowOperations: core.slowOperations,
-    pathOfBlock: (block) => pathOfBlock(core, block),
+    fileOfBlock: (block) => fileOfBlock(core, block),
+    displayPath: (path) => displayPathOf(core.machine, path),
     feed: feedOf(namenode),
     view,
     requestPeer,
@@ -86,11 +87,13 @@ function treeOptions({ core: { machine, blocks }, running }: Namenode) {
 }
 
 /** See `SlowOperationRouteOptions`. Also undefined if a remote store's cache does not have the file. */
-function pathOfBlock({ machine, blocks }: Namenode['core'], name: string): string | undefined {
+function fileOfBlock({ machine, blocks }: Namenode['core'], name: string): ReturnType<AdminApiOptions['fileOfBlock']> {
   const id = idFromText(/blk_(-?\d{1,19})_/.exec(name)?.[1] ?? '');
   const block = isId(id) ? blocks.inspect(owningBlockId(id as BlockId)) : undefined;
   const file = block && machine.misses.orMiss(() => machine.tree.byId(block.owner));
-  return file === undefined || file instanceof RowMiss ? undefined : pathOf(file);
+  return file === undefined || file instanceof RowMiss
+    ? undefined
+    : { path: pathOf(file), owner: machine.tree.names.text(file.owner) };
 }
 
 function feedOf({ core: { machine }, running }: Namenode): AdminApiOptions['feed'] {

@@ -71,8 +71,7 @@ import {
   type FederationLinks,
   type RefreshAuthSettings,
 } from '../../federation/index.js';
-import type { NamespaceLimits, StateMachine } from '../../namespace/index.js';
-import { KnownStorages } from '../../namespace/index.js';
+import { displayPathOf, KnownStorages, type NamespaceLimits, type StateMachine } from '../../namespace/index.js';
 import {
   CallRouter,
   FairCallQueue,
@@ -377,6 +376,7 @@ export function createAdminLayer(
     stats: (nowMs) => blocks.stats(nowMs),
     fileCount: () => catchStoreCorruption(() => machine.tree.root())?.fileCount ?? 0,
     leading: () => group.leading,
+    displayPath: (path) => displayPathOf(machine, path),
   });
   return {
     activity,

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { RECOMMENDED_CLIENT_PROPERTIES } from './plan.js';
 
 const SETTING =
-  /((?:ipc\.client|dfs\.client\.(?:(?:block\.)?write|failover\.random))\.[\w.-]+)(?:<\/name><value>|" ")(\w+)/g;
+  /((?:ipc\.client|hadoop\.caller|dfs\.client\.(?:(?:block\.)?write|failover\.random))\.[\w.-]+)(?:<\/name><value>|" ")(\w+)/g;
 
 test('the guide, the tutorial, the containers and the chart have the client settings of rfs up', () => {
   for (const paths of [

@@ -114,6 +114,7 @@ const QUICK_REPLACEMENT = {
 export const RECOMMENDED_CLIENT_PROPERTIES = {
   'ipc.client.rpc-timeout.ms': '60000',
   'ipc.client.connect.timeout': '5000',
+  'hadoop.caller.context.enabled': 'true',
   'dfs.client.failover.random.order': 'true',
   'dfs.client.block.write.replace-datanode-on-failure.min-replication': '2',
   'dfs.client.write.exclude.nodes.cache.expiry.interval.millis': '30000',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slowOperationsQuery } from './top-slow.js';
+import { formatSlowOperations, slowOperationsQuery } from './top-slow.js';
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 10 * DAY_MS;
@@ -19,4 +19,11 @@ test('a date without a time is local midnight', () => {
 test('the path must be absolute, and is normalized', () => {
   assert.equal(slowOperationsQuery({ path: '/a//b/./c' }, NOW_MS).get('path'), '/a/b/c');
   for (const path of ['a', 'hdfs://rfs/a']) assert.throws(() => slowOperationsQuery({ path }, NOW_MS), /absolute path/);
+});
+
+test('a report says that nothing was slow only if no record was dropped', () => {
+  const format = (droppedCount: number): string =>
+    formatSlowOperations({ causes: [], operations: [], droppedCount, unreachable: [], otherNameservices: [] }, String);
+  assert.equal(format(0), 'No slow operations.\n');
+  assert.match(format(29), /^No record matches\. This report may be incomplete\. .*: 29\.\n$/);
 });

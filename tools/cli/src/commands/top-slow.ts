@@ -37,10 +37,14 @@ export function slowOperationsQuery(
 
 /** The output of `rfs top --slow`. `printable` sanitizes the texts that clients choose. */
 export function formatSlowOperations(
-  { causes, operations }: SlowOperationsReport,
+  { causes, operations, droppedCount }: SlowOperationsReport,
   printable: (text: string) => string,
 ): string {
-  if (causes.length === 0) return 'No slow operations.\n';
+  const dropped =
+    droppedCount > 0
+      ? [`This report may be incomplete. Records that the daemons have dropped in this time range: ${droppedCount}.\n`]
+      : [];
+  if (causes.length === 0) return dropped.length === 0 ? 'No slow operations.\n' : `No record matches. ${dropped[0]}`;
   const seconds = (ms: number) => `${(ms / 1000).toFixed(1)} s`;
   const tables = [
     [
@@ -59,7 +63,7 @@ export function formatSlowOperations(
         ]),
     ],
   ];
-  return tables.map((rows) => `${formatTableLines(rows).join('\n')}\n`).join('\n');
+  return [...tables.map((rows) => `${formatTableLines(rows).join('\n')}\n`), ...dropped].join('\n');
 }
 
 /** The warning for a federation, with the command for each namenode of the other nameservices. */

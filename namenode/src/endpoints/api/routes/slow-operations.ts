@@ -1,5 +1,5 @@
 import { type Failure, isFailure } from '@rfs/base/failure';
-import { type SlowOperationLog, STEP_NAMES, type TimeRange } from '@rfs/base/slow-operations';
+import { countAboveThreshold, type SlowOperationLog, STEP_NAMES, type TimeRange } from '@rfs/base/slow-operations';
 import { failure } from '@rfs/protocol/exceptions';
 import type { HttpLogin } from '@rfs/protocol/http';
 import { Type } from '@sinclair/typebox';
@@ -18,12 +18,23 @@ const MAX_TRANSFERS = 10_000;
 const MAX_WAITING_USERS = 16;
 const SHOWN = 100;
 const TIME_BOUNDS = { minimum: 0, maximum: Number.MAX_SAFE_INTEGER };
-const responseSchema = Type.Object({ operations: Type.Array(slowOperationSchema) });
+const responseSchema = Type.Object({
+  operations: Type.Array(slowOperationSchema),
+  // Release 1.0 does not send it.
+  droppedCount: Type.Optional(Type.Integer()),
+});
 
 export interface SlowOperationRouteOptions extends Pick<TopCallsRouteOptions, 'findKnown' | 'otherNameservices'> {
   readonly slowOperations: Pick<SlowOperationLog, 'list'>;
-  /** The path of the file that has a block, which is given as in `SlowOperation`; undefined if it is unknown. */
-  readonly pathOfBlock: (block: string) => string | undefined;
+  /** The file that has a block, which is given as in `SlowOperation`; undefined if it is unknown. */
+  readonly fileOfBlock: (block: string) => { readonly path: string; readonly owner: string } | undefined;
+  /** Converts a path to the form that its owner knows. */
+  readonly displayPath: (path: string) => string;
+}
+
+interface DaemonRecords {
+  readonly operations: DaemonSlowOperation[];
+  readonly droppedCount: number;
 }
 
 /** An empty `path` or `user` selects all. */
@@ -52,6 +63,7 @@ export class SlowOperationCollector {
     const { datanodes } = this.watcher.datanodes();
     const range = `/slow-operations?sinceMs=${query.sinceMs}&untilMs=${query.untilMs}`;
     const unreachable: string[] = [];
+    let droppedCount = 0;
     const readAll = async (
       daemons: readonly { name: string; url: string }[],
       path: string,
@@ -62,9 +74,14 @@ export class SlowOperationCollector {
       const readNext = async (): Promise<void> => {
         for (let daemon = pending.pop(); daemon !== undefined; daemon = pending.pop()) {
           const response = await this.others.read(daemon.url.replace(/^https?:\/\//, ''), path, login);
-          const operations = response?.status === 200 ? parseOperations(response.body, daemon.name) : undefined;
-          if (operations === undefined) unreachable.push(daemon.name);
-          else found.push(operations.slice(0, Math.ceil(MAX_TRANSFERS / daemons.length)));
+          const records = response?.status === 200 ? parseRecords(response.body, daemon.name) : undefined;
+          if (records === undefined) {
+            unreachable.push(daemon.name);
+            continue;
+          }
+          const share = Math.ceil(MAX_TRANSFERS / daemons.length);
+          found.push(records.operations.slice(0, share));
+          droppedCount += records.droppedCount + countAboveThreshold(records.operations.slice(share));
         }
       };
       await Promise.all(Array.from({ length: PARALLEL_REQUESTS }, readNext));
@@ -75,8 +92,8 @@ export class SlowOperationCollector {
       readAll(peers, API_PATH_PREFIX + range, { identity, token: undefined }),
       readAll(datanodes, range, 'own credentials'),
     ]);
-    const located = transfers.map((each) => ({ ...each, path: this.options.pathOfBlock(each.block ?? '') }));
-    const visible = await this.visibleTo(caller, [...this.ownOperations(query), ...located]);
+    const own = this.ownRecords(query);
+    const visible = await this.visibleTo(caller, [...own.operations, ...transfers.map((each) => this.withFile(each))]);
     if (isFailure(visible)) return visible;
     const directory = `${query.path.replace(/\/+$/, '')}/`;
     const { causes, operations } = findSlowCauses(
@@ -88,6 +105,7 @@ export class SlowOperationCollector {
     return {
       causes: causes.slice(0, SHOWN),
       operations: operations.slice(0, SHOWN),
+      droppedCount: droppedCount + own.droppedCount,
       unreachable,
       otherNameservices: [...this.options.otherNameservices()],
     };
@@ -95,13 +113,31 @@ export class SlowOperationCollector {
 
   /** This namenode's part of `collect` on another one. */
   async collectOwn(caller: Caller, range: TimeRange): Promise<SlowOperationsReport | Failure> {
-    const operations = await this.visibleTo(caller, this.ownOperations(range));
-    return isFailure(operations) ? operations : { causes: [], operations, unreachable: [], otherNameservices: [] };
+    const { operations: all, droppedCount } = this.ownRecords(range);
+    const operations = await this.visibleTo(caller, all);
+    if (isFailure(operations)) return operations;
+    return { causes: [], operations, droppedCount, unreachable: [], otherNameservices: [] };
   }
 
-  private ownOperations(range: TimeRange): DaemonSlowOperation[] {
+  private ownRecords(range: TimeRange): DaemonRecords {
     const daemon = this.watcher.overview().answeredBy;
-    return this.options.slowOperations.list(range).map((each) => ({ ...each, daemon }));
+    const { operations, droppedCount } = this.options.slowOperations.list(range);
+    return {
+      operations: operations.map((each) => ({
+        ...each,
+        daemon,
+        path: each.path && this.options.displayPath(each.path),
+      })),
+      droppedCount,
+    };
+  }
+
+  /** Without block tokens, a client's write gets the owner of its file as its user. */
+  private withFile(transfer: DaemonSlowOperation): DaemonSlowOperation {
+    const { block = '', operation, clientName, user } = transfer;
+    const file = this.options.fileOfBlock(block);
+    const writer = operation === 'writeBlock' && clientName ? file?.owner : undefined;
+    return { ...transfer, path: file && this.options.displayPath(file.path), user: user || writer };
   }
 
   /** A user sees the operations on visible paths, the journal's writes, and their own operations without the path. */
@@ -120,7 +156,7 @@ export class SlowOperationCollector {
 }
 
 /** Undefined if the response is malformed. Operations with a step that only a newer release knows are left out. */
-function parseOperations(body: string, daemon: string): DaemonSlowOperation[] | undefined {
+function parseRecords(body: string, daemon: string): DaemonRecords | undefined {
   let response: unknown;
   try {
     response = JSON.parse(body);
@@ -128,10 +164,11 @@ function parseOperations(body: string, daemon: string): DaemonSlowOperation[] | 
     return undefined;
   }
   if (!Value.Check(responseSchema, response)) return undefined;
-  return response.operations.flatMap((each) => {
+  const operations = response.operations.flatMap((each) => {
     const step = STEP_NAMES.find((name) => name === each.step);
     return step === undefined ? [] : { ...each, step, daemon };
   });
+  return { operations, droppedCount: response.droppedCount ?? 0 };
 }
 
 /** The route of `rfs top --slow`. */

@@ -14,7 +14,7 @@ export const slowOperationSchema = Type.Object({
   step: Type.String({ description: 'The step that made the operation slow.' }),
   slowMs: Type.Number({ description: 'The delay in that step.' }),
   isBelowThreshold: optional(Type.Boolean({ description: 'Only in responses to other namenodes.' })),
-  user: optionalText('For a transfer, the user of its block token.'),
+  user: optionalText('For a transfer, the user of its block token, or else the owner of a written file.'),
   client: optionalText('The address that the request came from.'),
   clientName: optionalText('The client name of a transfer, or the caller context of a call.'),
   path: optionalText('For a transfer, the present path of its file.'),
@@ -36,6 +36,9 @@ export const slowOperationsSchema = Type.Object({
   operations: Type.Array(
     Type.Object({ ...slowOperationSchema.properties, daemon, cause: optionalText('Where the delay came from.') }),
   ),
+  droppedCount: Type.Integer({
+    description: 'The records of the time range that limits have dropped, for all paths and users.',
+  }),
   unreachable: Type.Array(Type.String(), { description: 'The daemons whose records are missing.' }),
   otherNameservices: Type.Array(Type.String(), {
     description: 'The HTTP addresses of the namenodes in other nameservices, whose calls and paths are not included.',
