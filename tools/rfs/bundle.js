@@ -7,6 +7,7 @@ import { build } from 'esbuild';
 
 const DIRECTORY = join(import.meta.dirname, 'dist/bundle');
 const ROOT = join(import.meta.dirname, '../..');
+const { dependencies, optionalDependencies } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
 /** How the code names the program of a thread or a child process. */
 const PROGRAM_URL = /new URL\("(\.\/[\w-]+\.js)", import\.meta\.url\)/g;
 
@@ -15,8 +16,8 @@ const common = {
   bundle: true,
   platform: 'node',
   target: 'node26',
-  // These packages find their native binaries by their own location, or are large and rarely needed.
-  external: JSON.parse(readFileSync(join(import.meta.dirname, 'external.json'), 'utf8'))
+  // The libraries of the root package find their native binaries by their own location, or are large and rarely needed.
+  external: Object.keys({ ...dependencies, ...optionalDependencies })
     // The tracing SDK needs this package installed, but prom-client would load its 44 files at the start of each daemon.
     .filter((name) => name !== '@opentelemetry/api'),
   metafile: true,

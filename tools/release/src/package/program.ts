@@ -1,10 +1,9 @@
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, globSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { captureCommandHelp } from '@rfs/cli/contract';
 import { COMMANDS, FEATURES, summaryWithStability } from '@rfs/main/program';
-import { REPOSITORY_ROOT, readManifest, readText, runAndCaptureStdout } from '../project.js';
+import { REPOSITORY_ROOT, readManifest, runAndCaptureStdout } from '../project.js';
 import { lockedDependencies } from '../third-party/index.js';
-import { ADDON_DIRECTORY } from './addons.js';
 import { copiedLmdbFiles, LMDB_SOURCE, lmdbDependencies } from './lmdb.js';
 import { type ManualPageContent, manualPageName, renderManualPage } from './manual-page.js';
 import { type PackageContents, readPackageLock } from './pack.js';
@@ -15,34 +14,14 @@ const MANUAL_COLUMNS = 80;
 /** The README of the clone is for those who have one. This one is shown by npm. */
 const README = 'tools/rfs/npm-readme.md';
 
-/** These keep their paths: the program finds its files relative to its bundle, and its messages name pages of `docs`. */
-const FILES = [
-  'CHANGELOG.md',
-  'SECURITY.md',
-  'docs/README.md',
-  'docs/architecture.md',
-  'docs/contributing',
-  'docs/data',
-  'docs/migrate',
-  'docs/operate',
-  'docs/performance',
-  'docs/pictures',
-  'docs/recover',
-  'docs/reference',
-  'docs/secure',
-  'docs/start',
-  'docs/use',
-  'tools/rfs/bin',
-  'tools/rfs/dist/bundle',
-];
+/** The clone's package.json also describes an installation from git, which has the same files and libraries. */
+const ROOT_MANIFEST = readManifest('.');
 
-/** With these, users can compile the addon for a system that has no prebuilt one. */
-const ADDON_SOURCES = readdirSync(join(REPOSITORY_ROOT, ADDON_DIRECTORY))
-  .filter((name) => /\.(c|h|sh)$/.test(name))
-  .map((name) => `${ADDON_DIRECTORY}/${name}`);
+/** These keep their paths: the program finds its files relative to its bundle, and its messages name pages of `docs`. */
+const FILES = globSync(ROOT_MANIFEST.files as string[], { cwd: REPOSITORY_ROOT });
 
 /** The packages that tools/rfs/bundle.js leaves out of the bundle. */
-const EXTERNAL: readonly string[] = JSON.parse(readText('tools/rfs/external.json'));
+const EXTERNAL = Object.keys({ ...ROOT_MANIFEST.dependencies, ...ROOT_MANIFEST.optionalDependencies });
 
 /** The features that bundle a web page. */
 const PAGES = readdirSync(join(REPOSITORY_ROOT, 'features'))
@@ -54,7 +33,7 @@ const PAGES = readdirSync(join(REPOSITORY_ROOT, 'features'))
  * @param addons the prebuilt addons by their paths. Without them, the installation compiles the addon if it can
  */
 export async function programPackageContents(addons?: Readonly<Record<string, Uint8Array>>): Promise<PackageContents> {
-  const { name, version, description, keywords, license, type, engines, scripts } = readManifest('.');
+  const { name, version, description, keywords, license, type, engines, bin, scripts } = ROOT_MANIFEST;
   const { compile } = scripts as { compile: string };
   const manual = Object.fromEntries(
     (await manualPages()).map((page) => [`man/${manualPageName(page.command)}.1`, renderManualPage(page, version)]),
@@ -69,15 +48,13 @@ export async function programPackageContents(addons?: Readonly<Record<string, Ui
       license,
       type,
       engines,
-      bin: { rfs: PROGRAM },
+      bin,
       man: Object.keys(manual),
       scripts: addons === undefined ? { compile, postinstall: compile } : { compile },
       ...lockedDependencies(readPackageLock(), external),
     },
     copied: {
-      ...Object.fromEntries(
-        [...FILES, ...ADDON_SOURCES, ...PAGES.map((directory) => `${directory}/dist/web`)].map((path) => [path, path]),
-      ),
+      ...Object.fromEntries(FILES.map((path) => [path, path])),
       ...(addons && copiedLmdbFiles()),
       'README.md': README,
     },

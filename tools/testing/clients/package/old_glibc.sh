@@ -18,7 +18,8 @@ same "$(old node -p 'process.report.getReport().header.glibcVersionRuntime')" 2.
 cd "$work"
 old npm install --silent --global --prefix "$work/system" "$work"/dist/rfs-hdfs-[0-9]*.tgz
 program=$work/system/lib/node_modules/rfs-hdfs
-(cd "$program/tools/rfs" && old node -e 'for (const name of require(process.argv[1])) require(name)' "$project/tools/rfs/external.json")
+(cd "$program/tools/rfs" && old node -e 'const { dependencies, optionalDependencies } = require(process.argv[1]);
+  for (const name in { ...dependencies, ...optionalDependencies }) require(name)' "$project/package.json")
 old node -e 'require(process.argv[1])' "$program/common/base/native/rfs-linux-x64.node"
 ok "the addon and all dependencies load"
 same "$(old rfs up --namenodes 3 -- sh -c 'echo stored | rfs fs -put - /file && rfs fs -cat /file && rfs meta query "select path from files" --csv' 2> up.log | xargs)" \
