@@ -28,7 +28,7 @@ export interface ProcessBeanSource {
 /**
  * The beans about the process. Monitoring tools read the uptime and the memory of every daemon there. The names are
  * those of a Java process. The heap is that of JavaScript, and everything else in memory is "NonHeap". Attributes that
- * only some JVMs have are left out.
+ * make no sense outside of Java are -1 if exporters need them, and otherwise left out.
  */
 export function createProcessJmxBeans({
   service,
@@ -103,7 +103,8 @@ export function createProcessJmxBeans({
         GcNumInfoThresholdExceeded: pauses.count - pauses.longCount,
         GcTotalExtraSleepTime: Math.round(pauses.totalMs),
         ...unknownJmxAttributes(`MemNonHeapMaxM ThreadsNew ThreadsRunnable ThreadsBlocked ThreadsWaiting
-          ThreadsTimedWaiting ThreadsTerminated LogFatal LogError LogWarn LogInfo`),
+          ThreadsTimedWaiting ThreadsTerminated LogFatal LogError LogWarn LogInfo
+          GcCountParNew GcTimeMillisParNew GcCountConcurrentMarkSweep GcTimeMillisConcurrentMarkSweep`),
       };
     }),
   ];

@@ -4,7 +4,7 @@ import type { JmxObject } from './json.js';
 export const UNKNOWN_JMX_NUMBER = -1;
 
 /**
- * Attributes that Apache's daemons always have, and that rfs does not measure. Several exporters crash if one is absent.
+ * Attributes of Apache's daemons that rfs does not measure. Several exporters crash if one is absent.
  * @param names separated by white space
  */
 export function unknownJmxAttributes(names: string): JmxObject {

@@ -61,7 +61,8 @@ export function nameNodeActivityBean({ hostName, rpc, journal }: NamenodeStatusS
     TransactionsBatchedInSync: journal.entries - journal.syncs,
     TotalFileOps: operations.reduce((sum, [, count]) => sum + count, 0),
     ...unknownJmxAttributes(`FilesDeleted FilesInGetListingOps TransactionsAvgTime SafeModeTime FsImageLoadTime
-      GetEditNumOps GetEditAvgTime GetImageNumOps GetImageAvgTime PutImageNumOps PutImageAvgTime`),
+      GetEditNumOps GetEditAvgTime GetImageNumOps GetImageAvgTime PutImageNumOps PutImageAvgTime
+      StorageBlockReportOps BlockReportNumOps BlockReportAvgTime`),
   };
 }
 
