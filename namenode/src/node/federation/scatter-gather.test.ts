@@ -65,6 +65,9 @@ test('a spread directory is listed in the order of S3, page by page, with the en
   }
   assert.deepEqual(keys, ['a.b', 'a/0', ...NAMES.slice(2), 'm/1']);
   assert.equal(request('rfsGetEntry', { src: '/s', query }).entry?.childCount, NAMES.length + 1);
+  const range = { query: { ...query, probesFiles: true }, prefix: 's', from: '', limit: 1 };
+  const [spread] = request('rfsListEntries', { src: '/', range }).page?.entries ?? [];
+  assert.deepEqual([spread?.mayLackFiles, spread?.hasOnlyFiles], [true, undefined], 'the gateway must look into it');
 });
 
 test('a batched listing has the paths of all nameservices, and a refusal for each missing one', () => {

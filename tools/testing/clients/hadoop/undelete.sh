@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # Spark overwrites the wrong table. After a failover, -undelete brings it back with its ACLs and its erasure coding.
+# Then Spark overwrites partitions, and the steps of the guide bring their rows back.
 source "$(dirname "${BASH_SOURCE[0]}")/../lib.sh"
 use_spark 4.3.0
 UP_OPTIONS="--namenodes 3 --no-flight" start_cluster 3 rfs.delete.retention=1d rfs.delete.retention.min-free=0 \
@@ -30,3 +31,13 @@ kill -9 "$(describe "next(n['pid'] for n in d['namenodes'] if n['rpc'].endswith(
 [ "$(described)" = "$before" ] || wrong "the table is not as it was: $(described)"
 ok "the table has its files, ACLs and erasure coding"
 same "$(spark "print(spark.read.parquet(table).selectExpr('sum(id)').first()[0])")" 124999750000 "Spark reads all its rows"
+
+spark "spark.range(2).selectExpr('id', 'id as part').write.option('partitionOverwriteMode', 'dynamic').mode('overwrite').partitionBy('part').parquet(table)"
+! said=$("$rfs" fs -undelete -since 30m /warehouse/sales 2>&1) || wrong "no partition was skipped: $said"
+same "$(grep -oP 'sales/\Kpart=\d(?=: it exists)' <<< "$said" | xargs)" "part=0 part=1" "-undelete -since names the overwritten partitions"
+"$rfs" fs -mkdir /warehouse/replaced
+"$rfs" fs -mv /warehouse/sales/part={0,1} /warehouse/replaced
+"$rfs" fs -undelete -since 30m /warehouse/sales
+same "$(spark "print(spark.read.parquet(table).selectExpr('sum(id)').first()[0])")" 124999750000 "Spark reads the old rows again"
+[[ $("$rfs" top) =~ JOB.*local-[0-9]+ ]] || wrong "rfs top names no job of Spark: $("$rfs" top)"
+ok "rfs top names Spark's jobs"

@@ -1,6 +1,5 @@
 import { types } from '@rfs/base/config';
 import { parseCounter } from '@rfs/base/ids';
-import { quoteShellWord } from '@rfs/base/text';
 import type { DfsUndelete } from '@rfs/client/dfs';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
@@ -17,9 +16,9 @@ import {
 } from '../framework/errors.js';
 import { takeFsOptions } from '../framework/options.js';
 import { baseName, parentOf, parsePathUri } from '../model/path.js';
-import { PathItem, qualifyPath } from '../model/path-item.js';
-import { describeOtherCopies } from '../undelete/other-copies.js';
-import { findTrashCopies, missingPathsInTrash, ownTrashRoots, type TrashCopy } from '../undelete/trash-copies.js';
+import { PathItem } from '../model/path-item.js';
+import { describeOtherCopies, pathArgument } from '../undelete/other-copies.js';
+import { findTrashCopies, ownTrashRoots, recentTrashEntries, type TrashCopy } from '../undelete/trash-copies.js';
 
 export const undeleteCommandInfo: FsCommandInfo = {
   name: 'undelete',
@@ -134,11 +133,11 @@ export class UndeleteCommand extends FsShellCommand {
     const startMs = this.shell.clock.nowMs() - this.periodMs(sinceMs);
     await this.undeleteBelow(item, path, sinceMs);
     for (const copy of await findTrashCopies(files, await ownTrashRoots(files, path), path)) {
-      for await (const missing of missingPathsInTrash(files, copy, path, startMs))
-        this.skip(
-          `${missing}, whose time of deletion the trash does not record`,
-          quoteShellWord(qualifyPath(files, missing)),
-        );
+      for await (const entry of recentTrashEntries(files, copy.status, path, startMs)) {
+        const target = entry.isTaken ? 'NEW_PATH' : pathArgument(files, entry.path);
+        const what = `${entry.path}, whose time of deletion the trash does not record`;
+        this.skip(what, `-mv ${pathArgument(files, entry.source)} ${target}`);
+      }
     }
   }
 
@@ -155,7 +154,7 @@ export class UndeleteCommand extends FsShellCommand {
       const [newest, ...earlier] = newestFirst(versions);
       // If a name is taken, the namenode's refusal says what to do.
       await this.guard(() => this.undelete(item, path, newest?.fileId));
-      for (const { fileId } of earlier) this.skip(`an earlier version of ${path}`, `-id ${fileId} NEW_PATH`);
+      for (const { fileId } of earlier) this.skip(`an earlier version of ${path}`, `-undelete -id ${fileId} NEW_PATH`);
     }
     for await (const { kind, path } of item.files.list(directory)) {
       if (kind === 'directory') await this.guard(() => this.undeleteBelow(item, path, sinceMs));
@@ -165,7 +164,7 @@ export class UndeleteCommand extends FsShellCommand {
   /** Reports an entry as a failure, with the command that restores it. */
   private skip(entry: string, args: string): void {
     this.foundCount++;
-    this.report(new ShellError(`Skipped ${entry}. To restore it, run: rfs fs -undelete ${args}`));
+    this.report(new ShellError(`Skipped ${entry}. To restore it, run: rfs fs ${args}`));
   }
 
   /** Returns false if there is none. */

@@ -4,6 +4,11 @@ import { qualifyPath } from '../model/path-item.js';
 import { findSnapshotCopy } from './snapshot-copies.js';
 import { findTrashCopies, otherTrashRoots, ownTrashRoots } from './trash-copies.js';
 
+/** A path as an argument of a printed command that expands wildcards. */
+export function pathArgument(files: ShellFileSystem, path: string): string {
+  return quoteShellWord(escapeGlob(qualifyPath(files, path)));
+}
+
 /**
  * One line for each copy of a path in a trash, and for the one in the newest snapshot.
  * @param purpose whether the command in each line restores the copy or lists its entries
@@ -13,7 +18,7 @@ export async function describeOtherCopies(
   path: string,
   purpose: 'restore' | 'list',
 ): Promise<string[]> {
-  const word = (each: string): string => quoteShellWord(escapeGlob(qualifyPath(files, each)));
+  const word = (each: string): string => pathArgument(files, each);
   const line = (place: string, copy: string, restore: string): string =>
     `${place} has ${path}. To ${purpose} it, run: rfs fs ` +
     (purpose === 'list' ? `-ls ${word(copy)}` : `${restore} ${word(copy)} ${word(path)}`);

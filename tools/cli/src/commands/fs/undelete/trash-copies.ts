@@ -59,21 +59,22 @@ export async function findTrashCopies(
 }
 
 /**
- * The paths below `directory` that do not exist, and may have been moved into its copy since `startMs`.
+ * The entries that may have been moved into the copy of a directory since `startMs`.
  * @param copy the copy of `directory` in a trash
  */
-export async function* missingPathsInTrash(
+export async function* recentTrashEntries(
   files: ShellFileSystem,
-  copy: TrashCopy,
+  copy: FileStatus,
   directory: string,
   startMs: number,
-): AsyncGenerator<string, void> {
-  for (const status of await listIfAllowed(files, copy.status.path)) {
+): AsyncGenerator<{ readonly source: string; readonly path: string; readonly isTaken: boolean }, void> {
+  if (copy.kind !== 'directory') return;
+  for (const status of await listIfAllowed(files, copy.path)) {
     const path = joinPath(directory, baseName(status.path));
     const present = await files.status(path);
-    if (present === undefined && copy.status.modifiedMs >= startMs) yield path;
-    else if (present?.kind === 'directory' && status.kind === 'directory')
-      yield* missingPathsInTrash(files, childCopy(copy, status), path, startMs);
+    if (present?.kind === 'directory' && status.kind === 'directory')
+      yield* recentTrashEntries(files, status, path, startMs);
+    else if (copy.modifiedMs >= startMs) yield { source: status.path, path, isTaken: present !== undefined };
   }
 }
 
@@ -83,15 +84,12 @@ async function childrenNamed(files: ShellFileSystem, parent: TrashCopy, name: st
   const path = joinPath(parent.status.path, name);
   const children = await listIfAllowed(files, parent.status.path);
   if (!children.some((each) => each.path === path)) return [];
+  // A move changes the modification time of the directory that it moves into, and of none below.
+  const movedByMs = Math.max(parent.movedByMs, parent.status.modifiedMs);
   return children
     .filter(
       (each) => each.path === path || (each.path.startsWith(path) && TIME_SUFFIX.test(each.path.slice(path.length))),
     )
-    .map((status) => childCopy(parent, status))
+    .map((status) => ({ status, movedByMs }))
     .reverse();
-}
-
-/** A move changes the modification time of the directory that it moves into, and of none below. */
-function childCopy(parent: TrashCopy, status: FileStatus): TrashCopy {
-  return { status, movedByMs: Math.max(parent.movedByMs, parent.status.modifiedMs) };
 }

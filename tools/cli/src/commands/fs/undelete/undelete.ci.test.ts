@@ -79,6 +79,10 @@ test('-since names the trash, earlier versions and the replaced directory itself
   await run('-put - /e/sub/t < t', '-rm /e/sub/t', '-put - /e/v < 1', '-put -f - /e/v < 2', '-rm -skipTrash /e/v');
   await followAdvice('-undelete -since 1h /e');
   assert.equal(await run('-cat /e/sub/t /earlier /e/v'), 't12');
+  // Hive's INSERT OVERWRITE moves a file to the trash, and writes one of the same name.
+  await run('-rm -skipTrash /earlier', '-mkdir /h', '-put - /h/0 < good', '-rm /h/0', '-put - /h/0 < bad');
+  await followAdvice('-undelete -since 1h /h');
+  assert.equal(await run('-cat /earlier /h/0'), 'goodbad');
   await run('-mkdir /f', '-rm -r -skipTrash /f', '-mkdir /f');
   assert.match(
     await followAdvice('-undelete -since 1h /f'),
