@@ -191,7 +191,7 @@ export class DirectoryScanner {
 
   private async scanDirectory(volume: Volume, subdir: number, known: readonly BlockId[]): Promise<void> {
     const { reconciler, log } = this.options;
-    const directory = `${volume.directories.finalized}/${subdirPath(subdir)}`;
+    const directory = volume.subdirPath(subdir);
     const { blocks, stamps } = replicasFromFileNames(await this.filesFor(volume).list(directory));
     const belongs = (blockId: BlockId): boolean => subdirOf(blockId) === subdir;
     for (const blockId of blocks)

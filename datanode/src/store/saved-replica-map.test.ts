@@ -96,7 +96,7 @@ test('a saved replica map is durably removed before the first change, whether it
     const synced: [string, boolean][] = [];
     fixture.files.syncDirectory = async (path) => void synced.push([basename(path), fs.existsSync(mapOf(fixture))]);
     await start();
-    assert.deepEqual(synced, [['tmp', false]]);
+    assert.deepEqual(synced[0], ['tmp', false]);
     await fixture.store.close();
     assert.match((await fixture.resume()) ?? '', /has no saved replica map/);
   }

@@ -124,9 +124,18 @@ export function errorMayHideIntactReplica(error: unknown): boolean {
 }
 
 async function scanAllFinalized(scan: Scan, sameBoot: boolean): Promise<void> {
-  await forEachConcurrently(await findSubdirs(scan), PARALLEL_DIRECTORIES, (subdir) =>
-    scanFinalized(scan, subdir, sameBoot),
-  );
+  const subdirs = await findSubdirs(scan);
+  await forEachConcurrently(subdirs, PARALLEL_DIRECTORIES, (subdir) => scanFinalized(scan, subdir, sameBoot));
+  // PERF: listings change access times. After all of them, one commit of the file system's journal serves all syncs.
+  await syncNames(scan, subdirs);
+}
+
+/** Completes the syncs of a datanode that was killed after a rename, because a name must be durable before it is reported. */
+async function syncNames({ volume, guard }: Scan, subdirs: readonly number[]): Promise<void> {
+  await Promise.all([
+    guard(volume.directories.rbw, () => volume.syncRbw()),
+    ...subdirs.map((subdir) => guard(volume.subdirPath(subdir), () => volume.syncSubdir(subdir))),
+  ]);
 }
 
 /** The numbers of the directories for finalized replicas. Other names, such as subdir01, are ignored. */
@@ -144,7 +153,7 @@ async function findSubdirs({ files, volume, guard }: Scan): Promise<number[]> {
 
 function scanFinalized(scan: Scan, subdir: number, sameBoot: boolean): Promise<void> {
   const { files, volume, sink, guard } = scan;
-  const directory = `${volume.directories.finalized}/${subdirPath(subdir)}`;
+  const directory = volume.subdirPath(subdir);
   const dataOf = (blockId: BlockId): string => `${directory}/${blockFileName(blockId)}`;
   return guard(directory, async () => {
     const found = replicasFromFileNames(await files.list(directory));
@@ -298,7 +307,6 @@ async function finishMove(
   const lengthBytes = (await files.sizeBytes(from)) ?? 0;
   try {
     await files.rename(from, to);
-    sink.finalized(blockId, stamp, lengthBytes, volume);
   } catch (error) {
     if (!isOutOfSpace(error)) throw error;
     const replica = new UnfinalizedReplica(blockId, stamp, volume, 'RWR');
@@ -307,7 +315,10 @@ async function finishMove(
     replica.setLength(lengthBytes);
     volume.plainBytes += replicaDiskUsage(lengthBytes);
     sink.open(replica);
+    return true;
   }
+  await volume.syncFinalized(blockId);
+  sink.finalized(blockId, stamp, lengthBytes, volume);
   return true;
 }
 

@@ -162,7 +162,12 @@ export class Volume {
 
   /** The path of the directory for a finalized replica. The directory may not exist. */
   finalizedPath(blockId: BlockId): string {
-    return `${this.directories.finalized}/${subdirPath(subdirOf(blockId))}`;
+    return this.subdirPath(subdirOf(blockId));
+  }
+
+  /** The path of the directory in `finalized` that has this number. */
+  subdirPath(subdir: number): string {
+    return `${this.directories.finalized}/${subdirPath(subdir)}`;
   }
 
   /**
@@ -186,10 +191,14 @@ export class Volume {
     return move();
   }
 
-  /** Makes the directory entries of a finalized replica durable. Another writer may still be syncing the ancestors. */
-  async syncFinalized(blockId: BlockId): Promise<void> {
-    const subdir = subdirOf(blockId);
-    const directory = this.finalizedPath(blockId);
+  /** Makes the directory entries of a finalized replica durable. */
+  syncFinalized(blockId: BlockId): Promise<void> {
+    return this.syncSubdir(subdirOf(blockId));
+  }
+
+  /** Makes a directory in `finalized` and its entries durable. Another writer may still be syncing the ancestors. */
+  async syncSubdir(subdir: number): Promise<void> {
+    const directory = this.subdirPath(subdir);
     const above = this.durableSubdirs.has(subdir) ? [] : [dirname(directory), this.directories.finalized];
     await Promise.all([directory, ...above].map((each) => this.directorySyncs.add(each)));
     this.durableSubdirs.add(subdir);

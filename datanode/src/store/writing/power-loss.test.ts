@@ -175,6 +175,19 @@ async function startOn(image: CrashImage, check: (store: ReplicaStore) => Promis
   await check(node.store).finally(() => node.end());
 }
 
+/** Asserts that each image has the replica as it was promised. */
+async function assertPromised(images: readonly CrashImage[], promised: Promised, keptBytes: number): Promise<void> {
+  assert.ok(images.length > 0);
+  for (const image of images) {
+    await startOn(image, async (store) => {
+      const kept = await readTestReplicaContent(store, ID);
+      assert.deepEqual(kept, DATA.subarray(0, promised.lengthBytes ?? Math.max(keptBytes, kept.length)));
+      assert.equal(store.view(ID)?.generationStamp, promised.stamp);
+      assert.equal(store.view(ID)?.state, promised.lengthBytes === undefined ? 'RWR' : 'FINALIZED');
+    });
+  }
+}
+
 for (const [name, { before, change, keptBytes = SYNCED, ...promised }] of Object.entries(CHANGES)) {
   test(`${name}: a power loss loses no synced byte, and nothing that the namenode may have recorded`, async () => {
     const disk = new PowerLossSimulator();
@@ -190,15 +203,25 @@ for (const [name, { before, change, keptBytes = SYNCED, ...promised }] of Object
         assert.deepEqual(await readTestReplicaContent(store, ID), DATA.subarray(0, keptBytes));
       });
     }
-    assert.ok(after.length > 0);
-    for (const image of after) {
-      await startOn(image, async (store) => {
-        const kept = await readTestReplicaContent(store, ID);
-        assert.deepEqual(kept, DATA.subarray(0, promised.lengthBytes ?? Math.max(keptBytes, kept.length)));
-        assert.equal(store.view(ID)?.generationStamp, promised.stamp);
-        assert.equal(store.view(ID)?.state, promised.lengthBytes === undefined ? 'RWR' : 'FINALIZED');
-      });
-    }
+    await assertPromised(after, promised, keptBytes);
+  });
+}
+
+for (const name of ['a close after more data', 'a pipeline recovery', 'a lease recovery', 'a first copy']) {
+  test(`${name}: after a kill before the sync of a directory, the next start makes the names durable`, async () => {
+    const { before, change, keptBytes = SYNCED, ...promised } = CHANGES[name]!;
+    const disk = new PowerLossSimulator();
+    const node = await new ReplicaStoreFixture(1, disk.files).start();
+    const writer = await before(node.store);
+    disk.begin(node.root);
+    node.files.syncDirectory = async () => undefined;
+    await change(node.store, writer);
+    node.files.syncDirectory = disk.files.syncDirectory;
+    await node.crash();
+    disk.take();
+    const images = disk.end();
+    await node.end();
+    await assertPromised(images, promised, keptBytes);
   });
 }
 
