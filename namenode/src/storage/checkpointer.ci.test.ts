@@ -35,7 +35,7 @@ function soleNamenode(t: TestContext, firstIndex: number) {
     rmSync(first, { recursive: true });
   });
   const machine = new StateMachine(store, NOOP_BLOCK_LISTENER);
-  const space = { totalBytes: 1000 * MIB, availableBytes: 100 * MIB };
+  const space = { totalBytes: 1000 * MIB, freeBytes: 100 * MIB, availableBytes: 100 * MIB };
   const reserve = new SuperuserDiskReserve({ clock: new VirtualClock(), logger: log, measure: async () => space }, MIB);
   const member = {
     firstIndex: firstIndex as LogIndex,

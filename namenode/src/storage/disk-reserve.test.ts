@@ -7,7 +7,7 @@ import { SuperuserDiskReserve } from './disk-reserve.js';
 
 test("ordinary users' changes are refused when only the disk reserve is left, until disk or store space is freed", async () => {
   const clock = new VirtualClock();
-  const disk = { totalBytes: 1000, availableBytes: 500, reusableBytes: 0 };
+  const disk = { totalBytes: 1000, freeBytes: 500, availableBytes: 500, reusableBytes: 0 };
   const changes: boolean[] = [];
   const reserve = new SuperuserDiskReserve({ clock, logger: silentLogger, measure: async () => disk }, 100);
   reserve.store = { space: disk, isDiskFull: false };
@@ -30,7 +30,7 @@ test("ordinary users' changes are refused when only the disk reserve is left, un
 });
 
 test('a copy is made only if it fits beside the reserve and the running copies', async () => {
-  const measure = async () => ({ totalBytes: 1000, availableBytes: 500 });
+  const measure = async () => ({ totalBytes: 1000, freeBytes: 500, availableBytes: 500 });
   const reserve = new SuperuserDiskReserve({ clock: new VirtualClock(), logger: silentLogger, measure }, 100);
   await assert.rejects(reserve.withRoom(401, assert.fail), /free space/);
   await reserve.withRoom(300, () => assert.rejects(reserve.withRoom(101, assert.fail), /free space/));

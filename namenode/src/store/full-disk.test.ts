@@ -8,7 +8,10 @@ import { promisify } from 'node:util';
 import { VirtualClock } from '@rfs/base/system';
 import { openLmdbStore, openLmdbView } from './lmdb.js';
 
-function openStore(t: TestContext, measureDisk = async () => ({ totalBytes: 1 << 30, availableBytes: 1 << 30 })) {
+function openStore(
+  t: TestContext,
+  measureDisk = async () => ({ totalBytes: 1 << 30, freeBytes: 1 << 30, availableBytes: 1 << 30 }),
+) {
   const directory = mkdtempSync(join(tmpdir(), 'rfs-full-'));
   const clock = new VirtualClock();
   const store = openLmdbStore(directory, { clock, flushIntervalMs: 10, flushBytes: 1 << 20, measureDisk });
@@ -61,7 +64,7 @@ test('an I/O error on a disk with free space fails the store permanently', async
 });
 
 test('a flush that may not fit is not attempted until there is space', async (t) => {
-  const space = { totalBytes: 1 << 30, availableBytes: 0 };
+  const space = { totalBytes: 1 << 30, freeBytes: 1 << 30, availableBytes: 0 };
   const { clock, store, put, flush } = openStore(t, async () => space);
   put('a');
   await assert.rejects(flush(), /No space/);
@@ -77,7 +80,7 @@ test('the first flush begins early only if the disk is nearly full', async (t) =
     [2 ** 30, 0],
     [4 << 20, 1],
   ] as const) {
-    const measureDisk = t.mock.fn(async () => ({ totalBytes: 2 ** 30, availableBytes }));
+    const measureDisk = t.mock.fn(async () => ({ totalBytes: 2 ** 30, freeBytes: 2 ** 30, availableBytes }));
     const { store } = openStore(t, measureDisk);
     await setImmediate();
     measureDisk.mock.resetCalls();

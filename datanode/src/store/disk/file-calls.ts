@@ -1,6 +1,6 @@
 import fs from 'node:fs';
 import fsp from 'node:fs/promises';
-import { type DirectoryLock, descriptorLimit, lockDirectory } from '@rfs/base/disk';
+import { type DirectoryLock, descriptorLimit, diskSpace, lockDirectory } from '@rfs/base/disk';
 import { bootId } from '@rfs/base/system';
 import type { FileSystem } from './file-system.js';
 import { syncFileSystem } from './sync-file-system.js';
@@ -58,10 +58,7 @@ export const nodeFileCalls: FileCalls = {
     if (change(mode) !== mode) await fsp.chmod(path, change(mode));
   },
   fileId: (path) => fsp.stat(path, { bigint: true }).then(({ dev, ino }) => `${dev}:${ino}`),
-  async space(directory) {
-    const { blocks, bfree, bavail, frsize } = await fsp.statfs(directory);
-    return { totalBytes: blocks * frsize, freeBytes: bfree * frsize, availableBytes: bavail * frsize };
-  },
+  space: diskSpace,
   replace,
   lock: lockDirectory,
   syncFileSystem,

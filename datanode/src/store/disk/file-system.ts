@@ -1,4 +1,4 @@
-import type { DirectoryLock } from '@rfs/base/disk';
+import type { DirectoryLock, DiskSpace } from '@rfs/base/disk';
 
 /** `error` is null when all bytes were read or the file ended. */
 export type ReadCallback = (error: Error | null, bytesRead: number) => void;
@@ -73,14 +73,6 @@ export interface FileStats {
   readonly changedMs: number;
 }
 
-export interface FileSystemSpace {
-  readonly totalBytes: number;
-  /** Unused space. Where some space is reserved for root, this is more than `availableBytes`. */
-  readonly freeBytes: number;
-  /** The space that an ordinary user may still use. */
-  readonly availableBytes: number;
-}
-
 /** How to open a file. `create` truncates an existing file, which can only be a leftover from a crash. */
 export type OpenMode = 'read' | 'update' | 'create';
 
@@ -132,7 +124,7 @@ export interface FileSystem {
    * process, and rejects at once when `signal` is aborted.
    */
   syncFileSystem(directory: string, signal: AbortSignal): Promise<void>;
-  space(directory: string): Promise<FileSystemSpace>;
+  space(directory: string): Promise<DiskSpace>;
   /** False while the disk that holds the directory is unresponsive. */
   isResponsive(directory: string): boolean;
   /** Must be called before using a data directory that was added after startup, or whose disk was replaced. */

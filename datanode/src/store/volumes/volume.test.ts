@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { DiskSpace } from '@rfs/base/disk';
 import { DigestCatalog } from '../content/digest-catalog.js';
-import type { FileSystem, FileSystemSpace } from '../disk/file-system.js';
+import type { FileSystem } from '../disk/file-system.js';
 import { type NonDfsReservedSpace, Volume } from './volume.js';
 
 /** Creates a volume on a file system with this space. HDFS uses `usedBytes` of it. */
-async function volume(space: FileSystemSpace, usedBytes: number, reservation: Partial<NonDfsReservedSpace> = {}) {
+async function volume(space: DiskSpace, usedBytes: number, reservation: Partial<NonDfsReservedSpace> = {}) {
   const files = { space: () => Promise.resolve(space), isResponsive: () => true } as Partial<FileSystem> as FileSystem;
   const made = new Volume({
     index: 0,

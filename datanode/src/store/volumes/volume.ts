@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
-import type { DirectoryLock } from '@rfs/base/disk';
+import type { DirectoryLock, DiskSpace } from '@rfs/base/disk';
 import type { BlockId } from '@rfs/base/ids';
 import { SpaceSavings } from '../compress-dedup/space-savings.js';
 import type { DigestCatalog } from '../content/digest-catalog.js';
 import { ReplicaTrash } from '../deleting/trash.js';
-import type { FileSystem, FileSystemSpace } from '../disk/file-system.js';
+import type { FileSystem } from '../disk/file-system.js';
 import { GroupCommit } from '../disk/group-commit.js';
 import { type BlockPoolDirectories, subdirOf, subdirPath } from '../disk/layout.js';
 import type { WriteAheadLog } from '../write-ahead-log/log.js';
@@ -74,7 +74,7 @@ export class Volume {
   private readonly files: FileSystem;
   private readonly directoryLock: DirectoryLock;
   private readonly reservation: NonDfsReservedSpace;
-  private space: FileSystemSpace = { totalBytes: 0, freeBytes: 0, availableBytes: 0 };
+  private space: DiskSpace = { totalBytes: 0, freeBytes: 0, availableBytes: 0 };
   private usedAtRefresh = 0;
   /** Set while a request for the free space is running. */
   private refreshing: Promise<void> | null = null;

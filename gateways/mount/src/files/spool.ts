@@ -1,6 +1,6 @@
-import { type FileHandle, lstat, mkdir, open, readdir, statfs, unlink } from 'node:fs/promises';
+import { type FileHandle, lstat, mkdir, open, readdir, unlink } from 'node:fs/promises';
 import { join } from 'node:path';
-import { catchFileNotFound, hasErrorCode } from '@rfs/base/disk';
+import { catchFileNotFound, diskSpace, hasErrorCode } from '@rfs/base/disk';
 import type { Random } from '@rfs/base/env';
 import { StartRefused } from '@rfs/base/failure';
 import { ErrnoError } from '../fuse/index.js';
@@ -119,12 +119,12 @@ export class Spool {
     const names = (await readdir(directory)).filter((name) => name.startsWith(KEPT_PREFIX));
     const kept = await Promise.all(names.map((name) => catchFileNotFound(lstat(join(directory, name)), undefined)));
     const allocated = await Promise.all([...this.reserved.keys()].map((file) => file.allocatedBytes()));
-    const { bavail, blocks, bsize } = await statfs(directory);
+    const { availableBytes, totalBytes } = await diskSpace(directory);
     const limitBytes = Math.min(
       capacityBytes - sum(kept.map((file) => file?.size ?? 0)),
-      bavail * bsize + sum(allocated),
+      availableBytes + sum(allocated),
     );
-    return { freeBytes: limitBytes - sum([...this.reserved.values()]), diskBytes: blocks * bsize };
+    return { freeBytes: limitBytes - sum([...this.reserved.values()]), diskBytes: totalBytes };
   }
 }
 

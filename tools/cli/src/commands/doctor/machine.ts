@@ -1,9 +1,9 @@
-import { open, readFile, rm, stat, statfs } from 'node:fs/promises';
+import { open, readFile, rm, stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { pushAll } from '@rfs/base/collections';
 import { type Config, datanodeOptions, namenodeOptions, temporaryDefaultDirectories } from '@rfs/base/config';
-import { socketPathProblem } from '@rfs/base/disk';
+import { diskSpace, socketPathProblem } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
 import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
 
@@ -128,10 +128,10 @@ async function exists(path: string): Promise<boolean> {
 /** @param more advice on how to free space */
 async function directory(path: string, more: string): Promise<readonly DoctorFinding[]> {
   if (!(await exists(path))) return [];
-  const { blocks, bfree, bavail } = await statfs(path);
+  const { totalBytes, freeBytes, availableBytes } = await diskSpace(path);
   // As df does it: blocks that only root may use do not count.
-  const used = blocks - bfree;
-  const percent = Math.ceil((used / (used + bavail)) * 100);
+  const used = totalBytes - freeBytes;
+  const percent = Math.ceil((used / (used + availableBytes)) * 100);
   const text = `The disk of ${path} is ${percent} % full.`;
   if (percent < NEARLY_FULL * 100) return [okFinding(text)];
   return [errorFinding(text, more)];

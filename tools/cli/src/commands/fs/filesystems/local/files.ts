@@ -14,13 +14,12 @@ import {
   rm,
   rmdir,
   stat,
-  statfs,
   truncate,
   unlink,
   utimes,
 } from 'node:fs/promises';
 import { homedir } from 'node:os';
-import { catchFileNotFound } from '@rfs/base/disk';
+import { catchFileNotFound, diskSpace } from '@rfs/base/disk';
 import type { ContentSummary, FileChecksum, FileStatus, QuotaUsage } from '@rfs/client/dfs';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { localGroups, localUsers } from '../../../../users.js';
@@ -112,8 +111,8 @@ export class LocalShellFileSystem implements ShellFileSystem {
   }
 
   async space(path: string): Promise<SpaceStatus> {
-    const { frsize, blocks, bfree, bavail } = await on(path, () => statfs(path));
-    return { capacityBytes: frsize * blocks, usedBytes: frsize * (blocks - bfree), remainingBytes: frsize * bavail };
+    const { totalBytes, freeBytes, availableBytes } = await on(path, () => diskSpace(path));
+    return { capacityBytes: totalBytes, usedBytes: totalBytes - freeBytes, remainingBytes: availableBytes };
   }
 
   async replicaCounts(): Promise<number[]> {
