@@ -94,6 +94,7 @@ export {
   updateReplicaUnderRecovery,
 } from './writing/block-recovery.js';
 export { createRbw, createTemporary, type NewReplicaOptions } from './writing/create-replica.js';
+export { isFromBeforeRestart } from './writing/doubtful-replicas.js';
 export { ABANDONED, type CompletedWrite, endWrite, type WriteOutcome } from './writing/end-write.js';
 export {
   finalizeIfComplete,
@@ -104,5 +105,4 @@ export { syncFile } from './writing/fsync.js';
 export type { ReplicaWriteClient, WritableReplica } from './writing/open-for-write.js';
 export { createRepairReplica } from './writing/repair-replica.js';
 export { type ReplicaWriteListener, ReplicaWriter } from './writing/replica-writer.js';
-export { isFromBeforeRestart } from './writing/restarted-replicas.js';
 export { SharedReplicaLengths } from './writing/write-progress.js';

@@ -11,6 +11,7 @@ import { closeReplicaFiles } from '../replica-files.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
+import { findDamage, isFromBeforeRestart } from './doubtful-replicas.js';
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
 import { syncReplica } from './fsync.js';
 import { breakHardLinks, unshareDataFile } from './hard-links.js';
@@ -23,7 +24,6 @@ import {
   requireReplica,
   type WritableReplica,
 } from './open-for-write.js';
-import { findDamageFromRestart } from './restarted-replicas.js';
 
 /**
  * Opens a finalized replica for appending. It must have exactly the block's generation stamp and length
@@ -48,6 +48,8 @@ export function openReplicaForAppend(
       throw refusalError('ReplicaNotFoundException', `Cannot append to an unfinalized replica ${formatBlock(block)}`);
     }
     checkLength(view, expectedBytes);
+    // PERF: no datanode has failed yet, and reading the block for each append would make small appends slow.
+    if (await isFromBeforeRestart(store, view)) await checkIntact(locked, view);
     return reopen(locked, view, newStamp, block.lengthBytes, owner);
   });
 }
@@ -63,7 +65,10 @@ export function recoverAppend(
   return takeOver(store, block, newStamp, async (locked) => {
     const view = recoverCheck(store, block, newStamp, expectedBytes);
     const open = store.openReplica(block.blockId);
-    if (open === undefined) return reopen(locked, view, newStamp, block.lengthBytes, owner);
+    if (open === undefined) {
+      await checkIntact(locked, view);
+      return reopen(locked, view, newStamp, block.lengthBytes, owner);
+    }
     const opened = await resume(locked, open, newStamp, open.onDiskBytes, block.lengthBytes, owner);
     store.events.receiving(open);
     return opened;
@@ -211,7 +216,6 @@ async function reopen(
 ): Promise<WritableReplica> {
   const { store } = locked;
   const { files } = store;
-  await checkIntact(locked, view);
   const replica = replicaToReopen(view);
   const from = store.pathsAt(view.volume, view.blockId, view.generationStamp);
   if (view.volume.savings.isCompressedOrShared(view.blockId)) await unshareDataFile(locked, replica, from.data);
@@ -319,7 +323,7 @@ function checkLength(view: ReplicaView, expectedBytes: number): void {
 }
 
 async function checkIntact(locked: LockedBlock, view: ReplicaView): Promise<void> {
-  const damage = await findDamageFromRestart(locked, view);
+  const damage = await findDamage(locked, view);
   if (damage === undefined) return;
   throw refusalError(
     'IOException',

@@ -11,10 +11,10 @@ import type { ReplicaView } from '../replica-view.js';
 import { type ReplicaState, UnfinalizedReplica } from '../unfinalized-replica.js';
 import type { Volume } from '../volumes/volume.js';
 import { bumpGenerationStamp, truncateUnfinalizedReplica } from './append-and-pipeline-recovery.js';
+import { findDamage, isFromBeforeRestart } from './doubtful-replicas.js';
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
 import { installReplicaCopy, moveToRbw, requireHealthyVolume } from './move-replica-files.js';
 import { replicaToReopen } from './open-for-write.js';
-import { findDamageFromRestart, isFromBeforeRestart } from './restarted-replicas.js';
 
 /** The state of a replica before its recovery began (ReplicaRecoveryInfo). */
 export interface ReplicaRecoveryInfo {
@@ -28,7 +28,7 @@ export interface ReplicaRecoveryInfo {
 
 /**
  * Stops the writer of a replica and reserves the replica for the recovery `recoveryId`. Returns null when there is no
- * replica (FsDatasetImpl.initReplicaRecoveryImpl), and for a torn internal block, from which no stripe could be decoded.
+ * replica (FsDatasetImpl.initReplicaRecoveryImpl), and for a damaged internal block, from which no stripe could be decoded.
  */
 export function initReplicaRecovery(
   store: ReplicaStore,
@@ -58,8 +58,11 @@ export function initReplicaRecovery(
     const open = store.openReplica(block.blockId) ?? replicaToReopen(view);
     const isDoubtful = open.contentState === 'FINALIZED' && (await mayHaveLostBytes(locked, view, block));
     if (isDoubtful && isStripedId(block.blockId)) return null;
-    // A replica is synced before it is compressed or shared.
-    const mayBeTorn = isDoubtful && !view.volume.savings.isCompressedOrShared(block.blockId);
+    // A replica is synced before it is compressed or shared. Other damage than a tear is no reason to shorten a file.
+    const mayBeTorn =
+      isDoubtful &&
+      !view.volume.savings.isCompressedOrShared(block.blockId) &&
+      (await isFromBeforeRestart(store, view));
     const intact = mayBeTorn && { intactBytes: await store.runJob('measureIntactPrefix', await store.pathsOf(view)) };
     requireHealthyVolume(view.volume);
     if (open.state === 'RUR' && open.recoveryId >= recoveryId) {
@@ -79,14 +82,14 @@ export function initReplicaRecovery(
 }
 
 /**
- * True for a finalized replica from before a restart that is damaged, or whose length the namenode does not confirm. A
- * pipeline finalizes its replicas without a sync, so this one may have less than the others, and must not decide the
- * recovery alone. The length of an internal block needs no confirmation, because no stripe was promised to its writer.
+ * True for a finalized replica that must not decide a recovery alone: it is damaged, or it is from before a restart and the
+ * namenode does not confirm its length. A pipeline may finalize its replicas without a sync, so such a replica may have less
+ * than the others. The length of an internal block needs no confirmation, because no stripe was promised to its writer.
  */
 async function mayHaveLostBytes(locked: LockedBlock, view: ReplicaView, block: Block): Promise<boolean> {
   const isUnconfirmed = view.generationStamp === block.generationStamp && view.lengthBytes !== block.lengthBytes;
-  if (isUnconfirmed && !isStripedId(block.blockId)) return isFromBeforeRestart(locked.store, view);
-  return (await findDamageFromRestart(locked, view)) !== undefined;
+  if (isUnconfirmed && !isStripedId(block.blockId) && (await isFromBeforeRestart(locked.store, view))) return true;
+  return (await findDamage(locked, view)) !== undefined;
 }
 
 /**

@@ -28,17 +28,19 @@ const LOSSES: Readonly<Record<string, Loss>> = {
   'the header of its checksums': ({ meta }) => fs.truncateSync(meta, 0),
 };
 
-async function storeAfterRestart(t: TestContext, lose?: Loss, block = BLOCK) {
+async function storeWith(t: TestContext, lose: Loss | undefined, writtenAfterStartMs: number, block = BLOCK) {
   const fixture = await new ReplicaStoreFixture(1).start();
   t.after(() => fixture.end());
   const { store } = fixture;
   await storeTestReplica(store, block, DATA);
   const paths = await store.pathsOf(store.requireExact(block));
   lose?.(paths);
-  const beforeStart = new Date(store.openedMs - 5000);
-  fs.utimesSync(paths.data, beforeStart, beforeStart);
+  const written = new Date(store.openedMs + writtenAfterStartMs);
+  fs.utimesSync(paths.data, written, written);
   return store;
 }
+
+const storeAfterRestart = (t: TestContext, lose?: Loss, block = BLOCK) => storeWith(t, lose, -5000, block);
 
 for (const [what, lose] of Object.entries(LOSSES)) {
   test(`a finalized replica that has lost ${what} joins no pipeline, and does not decide a recovery`, async (t) => {
@@ -47,6 +49,16 @@ for (const [what, lose] of Object.entries(LOSSES)) {
       await assert.rejects(restamp(store, BLOCK, NEW_STAMP, DATA.length, new TestReplicaWriter()), /Corrupted replica/);
     const info = await initReplicaRecovery(store, BLOCK, NEW_STAMP);
     assert.deepEqual([info?.originalState, info?.generationStamp], ['RWR', 1001]);
+  });
+
+  test(`a replica that has lost ${what} since the start neither decides nor shortens a recovery`, async (t) => {
+    const store = await storeWith(t, lose, 5000);
+    for (const restamp of [recoverAppend, recoverClose])
+      await assert.rejects(restamp(store, BLOCK, NEW_STAMP, DATA.length, new TestReplicaWriter()), /Corrupted replica/);
+    for (const [attempt, lengthBytes] of [DATA.length, 0].entries()) {
+      const info = await initReplicaRecovery(store, { ...BLOCK, lengthBytes }, NEW_STAMP + attempt);
+      assert.deepEqual([info?.originalState, info?.lengthBytes, info?.intactBytes], ['RWR', DATA.length, undefined]);
+    }
   });
 }
 

@@ -11,12 +11,11 @@ export async function isFromBeforeRestart(store: ReplicaStore, view: ReplicaView
 }
 
 /**
- * Verifies a finalized replica from before the restart, which may have lost pages although its length is right. With a new
+ * Verifies a finalized replica, which may have lost pages or have flipped bits although its length is right. With a new
  * generation stamp, it would supersede the intact replicas of the datanodes that are down. Throws the disk's error.
- * @returns a description of the damage; undefined for an intact replica, and for one that was written since the start
+ * @returns a description of the damage; undefined for an intact replica
  */
-export async function findDamageFromRestart({ store }: LockedBlock, view: ReplicaView): Promise<string | undefined> {
-  if (!(await isFromBeforeRestart(store, view))) return undefined;
+export async function findDamage({ store }: LockedBlock, view: ReplicaView): Promise<string | undefined> {
   const paths = await store.pathsOf(view);
   try {
     const verdict = await store.runJob('verifyForClient', { paths, lengthBytes: view.lengthBytes, recorded: null });
