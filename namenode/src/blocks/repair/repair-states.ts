@@ -1,7 +1,7 @@
 import { assert } from '@rfs/base/assert';
 import { SlotBytes } from '../map/slot-collections.js';
 
-/** The states of a block's repair. docs/contributing/block-manager.md has the diagram. */
+/** The states of a block's repair (docs/contributing/repair.md#states-and-failures). */
 export const RepairState = {
   /** The block lacks nothing, is not complete, or is not this namenode's to repair. */
   NONE: 0,
@@ -19,6 +19,17 @@ export const RepairState = {
 export type RepairState = (typeof RepairState)[keyof typeof RepairState];
 
 const { NONE, FINALIZING, QUEUED, COPYING, BACKOFF, MISSING } = RepairState;
+/**
+ * A block enters MISSING when it becomes unreadable, and NONE when it lacks nothing, is reopened or removed, or the
+ * leadership ends. The other transitions have these causes:
+ *
+ * - FINALIZING to QUEUED: a timeout, or the loss of a replica
+ * - COPYING to QUEUED: the block lacks more, or a datanode of a task is dead
+ * - QUEUED or COPYING to BACKOFF: a task fails or times out
+ * - BACKOFF to QUEUED: the backoff ends, or the priority rises
+ * - BACKOFF to COPYING: the other tasks suffice
+ * - MISSING to QUEUED, or to COPYING while a task runs: a replica returns
+ */
 const TRANSITIONS: Readonly<Record<RepairState, readonly RepairState[]>> = {
   [NONE]: [FINALIZING, QUEUED, MISSING],
   [FINALIZING]: [NONE, QUEUED, MISSING],
