@@ -10,7 +10,7 @@ import type { NamenodeStatus } from './namenode-status.js';
 import { SavedLocationEncoder, type SavedReplicaLocations } from './reports/saved-locations.js';
 import { BlockState } from './types.js';
 
-/** The first byte of a record (docs/contributing/formats/block-map.md). */
+/** The first byte of a record (docs/contributing/formats/journal.md#saved-block-map). */
 const Kind = { BEGIN: 1, BLOCKS: 2, STORAGES: 3, END: 4 } as const;
 /** A record ends after the entry with which it reaches this size. */
 const RECORD_BYTES = 1 << 20;

@@ -1,4 +1,7 @@
-/** The file in which a namenode saves its block map at a clean stop (docs/contributing/formats/block-map.md). */
+/**
+ * The file in which a namenode saves its block map at a clean stop
+ * (docs/contributing/formats/journal.md#saved-block-map).
+ */
 import { crc32c } from '@rfs/base/checksum';
 import type { Disk, DiskFile } from '@rfs/base/env';
 import { catchStoreCorruption } from '@rfs/base/store';

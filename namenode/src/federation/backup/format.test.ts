@@ -43,7 +43,7 @@ function read(chunks: readonly Uint8Array[]) {
   return { rows, summary: decoder.end() };
 }
 
-test('the format of a backup is pinned (docs/contributing/formats/backup.md)', () => {
+test('the format of a backup is pinned (docs/contributing/formats/store.md#backup-files)', () => {
   assert.deepEqual(
     framesOf().map((frame) => Buffer.from(frame).toString('hex')),
     [

@@ -1,4 +1,4 @@
-// The format of a backup file: docs/contributing/formats/backup.md.
+// The format of a backup file: docs/contributing/formats/store.md#backup-files.
 import { ByteReader, ByteWriter, encodeToBytes, MalformedBytes } from '@rfs/base/bytes';
 import { crc32c } from '@rfs/base/checksum';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
