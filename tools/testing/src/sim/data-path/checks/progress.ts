@@ -81,9 +81,13 @@ export class ProgressChecker {
     this.troubledMs.set(part, this.world.site.scheduler.nowMs);
   }
 
+  hasHadTrouble(machine: DatanodeMachine, sinceMs: number): boolean {
+    return (this.troubledMs.get(machine) ?? -1) >= sinceMs;
+  }
+
   /** True if a datanode of the file's last pipeline has had no trouble since the last flush, and so knows its length. */
   hasWitness(file: LedgerFile): boolean {
-    return this.ledger.pipelineOf(file).some((machine) => (this.troubledMs.get(machine) ?? -1) < file.flushedMs);
+    return this.ledger.pipelineOf(file).some((machine) => !this.hasHadTrouble(machine, file.flushedMs));
   }
 
   /** Begins a window for what `client` does with the file from now on. */

@@ -18,6 +18,8 @@ import type { ClientContext } from './context.js';
 /** A datanode checks a new replica at once only if its token is older than ten seconds. */
 const TOKEN_AGES_MS = [0, 0, 12_000];
 const POLL_MS = 500;
+/** After a hung disk or a pause, a datanode executes the requests that have waited within this time. */
+const CATCH_UP_MS = 3000;
 /** A datanode checks the writer of an unfinalized replica every 30 s. */
 const REMOVAL_MS = 75_000;
 
@@ -76,7 +78,7 @@ export async function forgeReplica(client: ClientContext, file: LedgerFile): Pro
 
 /** The replica with wrong bytes that a former writer has begun on a datanode, until it is gone. */
 class Forgery {
-  /** True when no more of it can arrive. */
+  /** True when the former writer has stopped sending. */
   isSent = false;
   private readonly client: ClientContext;
   private readonly file: LedgerFile;
@@ -103,7 +105,7 @@ class Forgery {
     const { ledger, progress, process, world } = this.client;
     const { scheduler, fail } = world.site;
     const [faults, { starts }] = [progress.watch(file, process), machine];
-    let lastAbsentMs = scheduler.nowMs;
+    let [lastAbsentMs, wasActive] = [scheduler.nowMs, true];
     const giveUp = (): void => {
       ledger.distrust(file, Number.POSITIVE_INFINITY);
       ledger.forget(file);
@@ -114,12 +116,14 @@ class Forgery {
         giveUp();
         return;
       }
+      const isActive = exists || (!this.isSent && !process.hasEnded);
       // A reader's locations may still name a datanode whose replica has just been deleted.
-      ledger.distrust(file, scheduler.nowMs + POLL_MS);
+      if (isActive || wasActive) ledger.distrust(file, scheduler.nowMs + POLL_MS);
+      wasActive = isActive;
       if (!exists) lastAbsentMs = scheduler.nowMs;
       if (scheduler.nowMs - lastAbsentMs > REMOVAL_MS && faults.isCalm())
         fail(new InvariantViolation('former writer', `${machine.host.name} keeps a forged replica of ${this.idText}`));
-      if (exists || (!this.isSent && !process.hasEnded)) scheduler.after(POLL_MS, inspect);
+      if (isActive || progress.hasHadTrouble(machine, scheduler.nowMs - CATCH_UP_MS)) scheduler.after(POLL_MS, inspect);
       else ledger.forgeries.splice(ledger.forgeries.indexOf(this), 1);
     };
     // The removal is not synced, so a power failure can undo it.
