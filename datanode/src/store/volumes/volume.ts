@@ -1,10 +1,10 @@
 import { dirname } from 'node:path';
-import type { DirectoryLock } from '@rfs/base/disk';
+import type { DirectoryLock, DiskSpace } from '@rfs/base/disk';
 import type { BlockId } from '@rfs/base/ids';
 import { SpaceSavings } from '../compress-dedup/space-savings.js';
 import type { DigestCatalog } from '../content/digest-catalog.js';
 import { ReplicaTrash } from '../deleting/trash.js';
-import type { FileSystem, FileSystemSpace } from '../disk/file-system.js';
+import type { FileSystem } from '../disk/file-system.js';
 import { GroupCommit } from '../disk/group-commit.js';
 import { type BlockPoolDirectories, subdirOf, subdirPath } from '../disk/layout.js';
 import type { WriteAheadLog } from '../write-ahead-log/log.js';
@@ -74,7 +74,7 @@ export class Volume {
   private readonly files: FileSystem;
   private readonly directoryLock: DirectoryLock;
   private readonly reservation: NonDfsReservedSpace;
-  private space: FileSystemSpace = { totalBytes: 0, freeBytes: 0, availableBytes: 0 };
+  private space: DiskSpace = { totalBytes: 0, freeBytes: 0, availableBytes: 0 };
   private usedAtRefresh = 0;
   /** Set while a request for the free space is running. */
   private refreshing: Promise<void> | null = null;
@@ -162,7 +162,12 @@ export class Volume {
 
   /** The path of the directory for a finalized replica. The directory may not exist. */
   finalizedPath(blockId: BlockId): string {
-    return `${this.directories.finalized}/${subdirPath(subdirOf(blockId))}`;
+    return this.subdirPath(subdirOf(blockId));
+  }
+
+  /** The path of the directory in `finalized` that has this number. */
+  subdirPath(subdir: number): string {
+    return `${this.directories.finalized}/${subdirPath(subdir)}`;
   }
 
   /**
@@ -186,10 +191,14 @@ export class Volume {
     return move();
   }
 
-  /** Makes the directory entries of a finalized replica durable. Another writer may still be syncing the ancestors. */
-  async syncFinalized(blockId: BlockId): Promise<void> {
-    const subdir = subdirOf(blockId);
-    const directory = this.finalizedPath(blockId);
+  /** Makes the directory entries of a finalized replica durable. */
+  syncFinalized(blockId: BlockId): Promise<void> {
+    return this.syncSubdir(subdirOf(blockId));
+  }
+
+  /** Makes a directory in `finalized` and its entries durable. Another writer may still be syncing the ancestors. */
+  async syncSubdir(subdir: number): Promise<void> {
+    const directory = this.subdirPath(subdir);
     const above = this.durableSubdirs.has(subdir) ? [] : [dirname(directory), this.directories.finalized];
     await Promise.all([directory, ...above].map((each) => this.directorySyncs.add(each)));
     this.durableSubdirs.add(subdir);
