@@ -5,7 +5,7 @@ import { ReleaseError, runAndCaptureStdout, withTemporaryDirectory } from '../pr
 import { lmdbBinaryPath, lmdbCompilerArguments } from './lmdb.js';
 
 /** The directory of the addon, in the clone and in the package. */
-export const ADDON_DIRECTORY = 'common/base/native';
+const ADDON_DIRECTORY = 'common/base/native';
 
 /** The oldest glibc that Node.js 26 supports is 2.28. */
 const GLIBC_MINOR = 28;

@@ -1,3 +1,4 @@
+import { pushAll } from '@rfs/base/collections';
 import { trashCheckpointTime } from '@rfs/base/java-text';
 import type { FileStatus } from '@rfs/client/dfs';
 import { isAccessAllowed, listIfAllowed } from '../filesystems/access.js';
@@ -52,7 +53,7 @@ export async function findTrashCopies(
   let copies = checkpoints.map(({ status }): TrashCopy => ({ status, movedByMs: 0 }));
   for (const name of path.split('/').filter(Boolean)) {
     const children: TrashCopy[] = [];
-    for (const copy of copies) children.push(...(await childrenNamed(files, copy, name)));
+    for (const copy of copies) pushAll(children, await childrenNamed(files, copy, name));
     copies = children;
   }
   return copies;
