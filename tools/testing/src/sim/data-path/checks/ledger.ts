@@ -204,6 +204,8 @@ export class Ledger {
       for (const replica of ids.flatMap(replicasOf)) {
         const { machine, isFinalized, isTorn, isUnreadable } = replica;
         if (replica.stamp !== stamp || !isFinalized || isTorn || isUnreadable || !mustHaveSynced(machine)) continue;
+        // A writer does not wait for the copy of a move or a repair. That must be durable when it is reported.
+        if (replica.disk.copies.has(replica.meta)) continue;
         assertInvariant(
           this.isDurable(replica),
           'close',

@@ -14,10 +14,20 @@ export class SimDisk extends SimulatedFileSystem {
   wasFullWhenMeasured = false;
   /** The files that an earlier run of the datanode has left. */
   inherited: ReadonlySet<SimInode> = new Set();
+  /** The files that came into `finalized` as copies, and not from a writer's pipeline. */
+  readonly copies = new WeakSet<SimInode>();
 
   constructor(root: string, clock: Pick<Clock, 'nowMs'>, device: string = root) {
     super(root, clock, 'journaled');
     this.device = device;
+  }
+
+  override rename(from: string, to: string): void {
+    super.rename(from, to);
+    const file = this.files.get(to);
+    if (file === undefined) return;
+    if (from.includes('/tmp/') && to.includes('/finalized/')) this.copies.add(file);
+    else this.copies.delete(file);
   }
 
   markInherited(): void {
