@@ -56,7 +56,7 @@ export class BlockProblemCauses {
     if (missing) return this.failure ?? 'blocks-missing';
     const wanted = isStriped(redundancy) ? redundancy.dataUnits + redundancy.parityUnits : redundancy;
     if (wanted > this.datanodes) return 'few-datanodes';
-    if (replicas.some(({ storage }) => storage.datanode.leavingServiceStatus !== undefined)) return 'leaving';
+    if (replicas.some(({ storage }) => storage.datanode.isLeavingService)) return 'leaving';
     return this.failure ?? 'waiting';
   }
 

@@ -200,6 +200,11 @@ export class Datanode {
     return this.alive && this.adminState === 'NORMAL';
   }
 
+  /** True until decommissioning or entering maintenance is complete. `leavingServiceStatus` remains after that. */
+  get isLeavingService(): boolean {
+    return this.adminState === 'DECOMMISSION_INPROGRESS' || this.adminState === 'ENTERING_MAINTENANCE';
+  }
+
   /**
    * True if the datanode is in or entering maintenance, and is expected to return with its replicas
    * (DatanodeInfo.isMaintenance).

@@ -124,7 +124,9 @@ export class DatanodeAdminManager {
   }
 
   isReleased(datanode: Datanode): boolean {
-    return this.deps.status.populating && leaves(datanode) && datanode.leavingServiceStatus?.isReleased === true;
+    return (
+      this.deps.status.populating && datanode.isLeavingService && datanode.leavingServiceStatus?.isReleased === true
+    );
   }
 
   /** Checks up to four times `budget` blocks. Returns the remaining budget. */
@@ -201,7 +203,7 @@ export class DatanodeAdminManager {
     this.lastPass = { startMs: status.nowMs, progressCount: this.progressCount };
     this.tallies.clear();
     for (const datanode of datanodes.all()) {
-      if (!leaves(datanode)) continue;
+      if (!datanode.isLeavingService) continue;
       this.tallies.set(datanode, new LeavingServiceStatus(datanode.leavingServiceStatus?.sinceMs ?? status.nowMs));
     }
   }
@@ -290,7 +292,7 @@ export class DatanodeAdminManager {
     if (map.stateOf(slot) === BlockState.COMPLETE) return datanodes;
     for (const { storage } of this.writtenAt(slot)) {
       const { datanode } = storage;
-      if (!leaves(datanode) || datanodes.includes(datanode)) continue;
+      if (!datanode.isLeavingService || datanodes.includes(datanode)) continue;
       datanodes = [...datanodes, datanode];
     }
     return datanodes;
@@ -349,10 +351,6 @@ export class DatanodeAdminManager {
       ({ storage, blockIndex }) => construction!.expected.length === 0 || construction!.expects(storage, blockIndex),
     );
   }
-}
-
-function leaves({ adminState }: Datanode): boolean {
-  return adminState === 'DECOMMISSION_INPROGRESS' || adminState === 'ENTERING_MAINTENANCE';
 }
 
 const NOBODY: Datanode[] = [];

@@ -218,7 +218,7 @@ function datanodeFacts(node: Datanode, nowMs: number, staleIntervalMs: number): 
     slowDisks: node.slowDisks,
     slowReports: node.slowPeers.reports(nowMs),
     leaving:
-      leaving === undefined
+      leaving === undefined || !node.isLeavingService
         ? undefined
         : {
             blocks: leaving.blocks,

@@ -78,6 +78,7 @@ export function healthFindingsOf(condition: ClusterHealthInputs): HealthFinding[
     space,
     healing,
     leaving,
+    outOfService,
   ];
   const found = checks.flatMap((check) => check(condition));
   found.sort((a, b) => SEVERITY_RANK[a.level] - SEVERITY_RANK[b.level]);
@@ -581,4 +582,17 @@ function leaving({ snapshot }: ClusterHealthInputs): HealthFinding[] {
   const blocks = nodes.reduce((sum, node) => sum + (node.leaving?.blocks ?? 0), 0);
   const text = `${formatCapitalizedCount(nodes.length, 'datanode is', 'datanodes are')} decommissioning or entering maintenance: ${pluralizeCount(blocks, 'block')} left.`;
   return [finding('leaving', 'healing', text, openPage('See the progress', 'datanodes'))];
+}
+
+/** The datanodes that have left service and still run. */
+function outOfService({ snapshot }: ClusterHealthInputs): HealthFinding[] {
+  const states = [
+    ['DECOMMISSIONED', 'decommissioned', 'decommissioned'],
+    ['IN_MAINTENANCE', 'in-maintenance', 'in maintenance'],
+  ] as const;
+  return states.flatMap(([state, kind, words]) => {
+    const count = snapshot.datanodes.filter(({ alive, adminState }) => alive && adminState === state).length;
+    const text = `${formatCapitalizedCount(count, 'datanode is', 'datanodes are')} ${words}.`;
+    return count === 0 ? [] : [finding(kind, 'ok', text)];
+  });
 }
