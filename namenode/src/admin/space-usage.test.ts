@@ -4,6 +4,7 @@ import { isFailure } from '@rfs/base/failure';
 import { VirtualClock } from '@rfs/base/system';
 import { NamespaceHarness, testCallerOf } from '../namespace/harness.fixture.js';
 import { CommandKind, INTERNAL_CALLER } from '../namespace/index.js';
+import { writeTestFile } from '../namespace/ops/erasure-coding/striped.fixture.js';
 import { ScanScheduler } from '../runtime/scan-scheduler.js';
 import { readSpaceUsage, type SpaceUsageReport } from './space-usage.js';
 
@@ -77,4 +78,25 @@ test('the usage report excludes what a user may not read from parent totals and 
     ['d1', 3, false],
     ['d0', undefined, false],
   ]);
+});
+
+test('the usage report counts what only snapshots retain, except below a directory that the user may not read', () => {
+  const harness = NamespaceHarness.made();
+  const lengths = { '/d/f': 1, '/d/open/f': 10, '/d/private/f': 100 };
+  for (const [path, length] of Object.entries(lengths)) writeTestFile(harness, path, [length]);
+  const replication = (spaceOf(harness, 0).space?.spaceBytes ?? 0) / 111;
+  harness.run('root', CommandKind.ALLOW_SNAPSHOT, { path: '/d' });
+  harness.run('root', CommandKind.CREATE_SNAPSHOT, { path: '/d', name: 's' });
+  for (const path of Object.keys(lengths)) harness.run('alice', CommandKind.DELETE, { path, recursive: false });
+  harness.run('alice', CommandKind.SET_PERMISSION, { path: '/d/private', mode: 0o700 });
+  const expected = (lengthBytes: number) => ({
+    lengthBytes,
+    spaceBytes: lengthBytes * replication,
+    files: 0,
+    directories: 3,
+  });
+  assert.ok(replication >= 1);
+  assert.deepEqual(spaceOf(harness, 0).space, expected(111));
+  assert.deepEqual(spaceOf(harness, 0, testCallerOf('alice')).space, expected(111));
+  assert.deepEqual(spaceOf(harness, 0, testCallerOf('bob')).space, expected(11));
 });

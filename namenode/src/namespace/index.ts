@@ -133,6 +133,7 @@ export { readableXAttrs } from './permissions/readable-xattrs.js';
 export { isSubtreePermissionCheckCurrent } from './permissions/subtree-check.js';
 export { SubtreeAccessScan } from './permissions/subtree-scan.js';
 export { PreloadedNamespaceState, readLastAppliedPosition } from './preloaded-state.js';
+export { nameQuotaUsage, spaceQuotaUsage } from './quotas/quota.js';
 export { getAclStatus } from './reads/acl-status.js';
 export {
   type BlockAtOffset,

@@ -22,11 +22,17 @@ const SMALL_BYTES = 16 * 1024 ** 2;
 /** The names of all presets, in the order of the help text. */
 export const PRESET_QUERIES: Readonly<Record<string, PresetQuery>> = {
   largest: {
-    summary: 'the directories whose own files use the most space',
+    summary: 'the directories whose own files use the most space, including files that only snapshots retain',
     bars: 'space',
     sql: ({ top }) => `
-      select parent as directory, count(*) as files, sum(length) as length, sum(space) as space
-      from files group by parent order by space desc, directory limit ${top}`,
+      with below as (
+        select parent as path, sum(files) as files, sum(length) as length, sum(space) as space
+        from directories group by parent),
+      own as (
+        select path as directory, d.files - coalesce(b.files, 0) as files,
+          d.length - coalesce(b.length, 0) as length, d.space - coalesce(b.space, 0) as space
+        from directories d left join below b using (path))
+      from own where files > 0 or space > 0 order by space desc, directory limit ${top}`,
   },
   small: {
     summary: 'directories with many small files, and how many files would be saved by merging them',

@@ -157,6 +157,16 @@ export function snapshotOnlySpace({ byPolicy }: Directory): number {
   return space;
 }
 
+/** The length of the blocks below a directory that only snapshots still have. */
+export function snapshotOnlyLength({ byPolicy }: Directory): number {
+  let length = 0;
+  for (const sums of byPolicy) {
+    if (sums.policy >= SNAPSHOT_ONLY_USAGE_ID_BASE && sums.policy !== SNAPSHOT_ONLY_INODES_USAGE_ID)
+      length += totalLengthBytes(sums);
+  }
+  return length;
+}
+
 /** Adds to the directory's totals for a policy id. */
 export function addPolicyUsage(directory: Directory, policy: number, lengthBytes: number, spaceBytes: number): void {
   const sums = getOrCreatePolicyUsage(directory, policy);

@@ -11,6 +11,16 @@ export function hasQuota({ namespaceQuota, spaceQuota, typeQuotas }: Directory):
   return namespaceQuota >= 0 || spaceQuota >= 0 || typeQuotas.length > 0;
 }
 
+/** The number that a directory's name quota limits. It includes the directory, and the inodes that only snapshots have. */
+export function nameQuotaUsage(directory: Directory): number {
+  return directory.fileCount + directory.directoryCount + 1 + snapshotOnlyInodeCountOf(directory);
+}
+
+/** The bytes that a directory's space quota limits. They include the blocks that only snapshots have. */
+export function spaceQuotaUsage(directory: Directory): number {
+  return totalSpaceConsumed(directory) + snapshotOnlySpace(directory);
+}
+
 /**
  * Checks every quota from `from` up to the root, or up to `common` (not included): a move does not change the totals
  * from there on (FSDirectory.verifyQuota). The namespace quota counts the directory itself.
@@ -24,7 +34,7 @@ export function checkQuota(
 ): Refusal | undefined {
   for (let at: Directory | null = from; at !== null && at !== common; at = at.parent) {
     if (inodes > 0 && at.namespaceQuota >= 0) {
-      const used = at.fileCount + at.directoryCount + 1 + snapshotOnlyInodeCountOf(at) + inodes;
+      const used = nameQuotaUsage(at) + inodes;
       if (used > at.namespaceQuota) {
         return failure(
           'NSQuotaExceededException',
@@ -34,7 +44,7 @@ export function checkQuota(
       }
     }
     if (spaceBytes > 0 && at.spaceQuota >= 0) {
-      const used = totalSpaceConsumed(at) + snapshotOnlySpace(at) + spaceBytes;
+      const used = spaceQuotaUsage(at) + spaceBytes;
       if (used > at.spaceQuota) {
         return failure(
           'DSQuotaExceededException',

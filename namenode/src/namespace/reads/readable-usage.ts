@@ -1,4 +1,5 @@
 import { type Directory, type Inode, InodeKind } from '../inodes/inode.js';
+import { snapshotOnlyLength, snapshotOnlySpace } from '../inodes/usage.js';
 import { Access } from '../permissions/access.js';
 import type { Caller } from '../permissions/caller.js';
 import { mayAccess } from '../permissions/permissions.js';
@@ -20,7 +21,8 @@ interface Frame {
 
 /**
  * The totals of a tree without the content of the directories that a caller may not read. The stored totals include
- * that content, whose size could be derived by subtraction. HDFS refuses getContentSummary in this case.
+ * that content, whose size could be derived by subtraction. HDFS refuses getContentSummary in this case. As in
+ * getContentSummary, the bytes include what only snapshots retain.
  *
  * The scan reads only directories that have child directories, and nothing for a superuser.
  */
@@ -56,7 +58,7 @@ export class CallerReadableUsage {
   of(inode: Inode): SubtreeSpaceUsage | undefined {
     if (inode.kind !== InodeKind.DIRECTORY) return spaceOfInode(inode);
     if (!this.mayRead(inode)) return undefined;
-    const space = this.partial.get(inode.id) ?? spaceOfInode(inode);
+    const space = this.partial.get(inode.id) ?? this.storedTotals(inode);
     const copies = this.copiesBelow(inode);
     return copies === 0 ? space : { ...space, directories: space.directories - copies };
   }
@@ -91,17 +93,36 @@ export class CallerReadableUsage {
     return mayAccess(this.tree, this.caller, directory, Access.READ_EXECUTE);
   }
 
+  private storedTotals(directory: Directory): SubtreeSpaceUsage {
+    const sums = this.snapshotOnly(directory, 1);
+    add(sums, spaceOfInode(directory));
+    return sums;
+  }
+
+  /** The bytes below a directory that only snapshots retain. A directory in a snapshot has none. */
+  private snapshotOnly(directory: Directory, sign: 1 | -1): Frame['sums'] {
+    const none = { lengthBytes: 0, spaceBytes: 0, files: 0, directories: 0 };
+    if (this.tree.isSnapshot) return none;
+    return {
+      ...none,
+      lengthBytes: sign * snapshotOnlyLength(directory),
+      spaceBytes: sign * snapshotOnlySpace(directory),
+    };
+  }
+
   private enter(directory: Directory): void {
-    const sums = { lengthBytes: 0, spaceBytes: 0, files: 0, directories: 0 };
+    const sums = this.snapshotOnly(directory, 1);
     this.stack.push({ directory, sums, pending: [], after: '', isPartial: false });
   }
 
   private visit(frame: Frame, child: Directory): void {
     frame.sums.directories++;
+    // The frame began with the retained bytes of all its children. Those of a readable child are added with its totals.
+    add(frame.sums, this.snapshotOnly(child, -1));
     if (!this.mayRead(child)) frame.isPartial = true;
     // The totals of a snapshot's directories may be newer than the snapshot.
     else if (child.directoryCount > 0 || this.tree.isSnapshot) this.enter(child);
-    else add(frame, spaceOfInode(child));
+    else add(frame.sums, this.storedTotals(child));
   }
 
   /** Reads up to `budget` more entries. Returns their number. */
@@ -116,7 +137,7 @@ export class CallerReadableUsage {
       (key, value) => {
         const inode = tree.peek(directory, value[0] === InodeKind.DIRECTORY ? entryNameInRowKey(key) : '', value);
         if (inode.kind === InodeKind.DIRECTORY) frame.pending.push(inode);
-        else add(frame, spaceOfInode(inode));
+        else add(frame.sums, spaceOfInode(inode));
         if (++seen === budget) frame.after = entryNameInRowKey(key);
         return seen < budget;
       },
@@ -129,12 +150,12 @@ export class CallerReadableUsage {
     if (isPartial) this.partial.set(directory.id, sums);
     const parent = this.stack.at(-1);
     if (parent === undefined) return;
-    add(parent, sums);
+    add(parent.sums, sums);
     parent.isPartial ||= isPartial;
   }
 }
 
-function add({ sums }: Frame, space: SubtreeSpaceUsage): void {
+function add(sums: Frame['sums'], space: SubtreeSpaceUsage): void {
   sums.lengthBytes += space.lengthBytes;
   sums.spaceBytes += space.spaceBytes;
   sums.files += space.files;

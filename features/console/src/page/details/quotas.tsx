@@ -1,3 +1,4 @@
+import { quotaShare } from '../../server/contract/quota-share.js';
 import { callWebHdfs } from '../api/index.js';
 import { CollapsibleSection, formatBytes, formatCount, InlineSaveForm, parseSize } from '../shared/index.js';
 import type { DetailsSectionProps } from './props.js';
@@ -42,9 +43,12 @@ export function QuotaSection({ path, summary, refusals, changed }: QuotaProps) {
   return (
     <CollapsibleSection title="Quotas" summary={limited.length === 0 ? 'none' : limited.join(', ')}>
       {quota !== NONE && (
-        <Used text={`${formatCount(fileCount + directoryCount)} names`} share={(fileCount + directoryCount) / quota} />
+        <Used
+          text={`${formatCount(fileCount + directoryCount)} names`}
+          share={quotaShare(fileCount + directoryCount, quota)}
+        />
       )}
-      {spaceQuota !== NONE && <Used text={formatBytes(spaceConsumed)} share={spaceConsumed / spaceQuota} />}
+      {spaceQuota !== NONE && <Used text={formatBytes(spaceConsumed)} share={quotaShare(spaceConsumed, spaceQuota)} />}
       <InlineSaveForm action="Save" disabled={!isEdited} refusal={refusals.setQuota} run={save}>
         <label>
           Name quota (files and directories)

@@ -8,7 +8,7 @@ interface BarProps {
 
 /** A usage bar, which turns orange when nearly full. */
 export function UsageBar({ share, label, part = false }: BarProps) {
-  // A quota of zero gives no finite share.
+  // A total of zero gives no finite share.
   const percent = Math.round(100 * (Number.isFinite(share) ? Math.max(0, share) : Number(share > 0)));
   return (
     <span class={percent >= 90 && !part ? 'bar full' : 'bar'} title={label}>

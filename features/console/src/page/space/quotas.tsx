@@ -1,3 +1,4 @@
+import { quotaShare } from '../../server/contract/quota-share.js';
 import { encodePath, getJson, type Quota } from '../api/index.js';
 import { formatBytes, formatCount, UsageBar, useRequest } from '../shared/index.js';
 
@@ -46,7 +47,7 @@ interface PartProps {
 function Part({ used, of, write }: PartProps) {
   return (
     <>
-      <UsageBar share={used / of} />{' '}
+      <UsageBar share={quotaShare(used, of)} />{' '}
       <span class="muted">
         {write(used)} of {write(of)}
       </span>

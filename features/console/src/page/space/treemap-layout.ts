@@ -94,7 +94,8 @@ function nodesOf(
     const within = inner.length > 0;
     return { path: own, name: child.name, child, own: within ? 0 : total, children: inner };
   });
-  if (rest === undefined || rest.count === 0) return nodes;
-  const name = `${rest.count.toLocaleString('en')} others`;
+  if (rest === undefined || (rest.count === 0 && treemapWeightOf(rest, by) === 0)) return nodes;
+  // Without unlisted entries, the rest is what snapshots retain of former entries.
+  const name = rest.count === 0 ? 'only in snapshots' : `${rest.count.toLocaleString('en')} others`;
   return [...nodes, { path, name, child: undefined, own: treemapWeightOf(rest, by), children: [] }];
 }

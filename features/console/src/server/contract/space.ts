@@ -15,7 +15,7 @@ const quota = Type.Object({
   spaceUsedBytes: countSchema,
 });
 
-/** The entries that are not listed individually, as sums. */
+/** The entries that are not listed individually, as sums. The bytes include former entries that snapshots retain. */
 const rest = Type.Object({
   count: countSchema,
   lengthBytes: countSchema,

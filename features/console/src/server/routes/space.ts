@@ -5,11 +5,13 @@ import {
   type Caller,
   type Directory,
   InodeKind,
+  nameQuotaUsage,
   pathOf,
   type SubtreeSpaceUsage,
-  spaceOfInode,
+  spaceQuotaUsage,
 } from '@rfs/namenode/namespace';
 import { type Static, Type } from '@sinclair/typebox';
+import { quotaShare } from '../contract/quota-share.js';
 import { MAX_SPACE_TREE_DEPTH, quotaListSchema, type SpaceUsageJson, spaceUsageSchema } from '../contract/space.js';
 import { mergeSpaceUsage } from './merge-nameservices.js';
 
@@ -50,7 +52,7 @@ export function spaceRoutes(read: SpaceUsageReader, findQuotas: QuotaDirectoryFi
     }),
     defineGetRoute('/space', {
       summary:
-        'The space that a file or directory uses, its largest entries, and the sum of the others. The content of directories that the caller may not read is left out (partial).',
+        'The space that a file or directory uses, its largest entries, and the sum of the rest. Bytes include what only snapshots retain. The content of directories that the caller may not read is left out (partial).',
       by: 'here',
       query: {
         path: absolutePathSchema,
@@ -100,7 +102,7 @@ function jsonOf({ inode, owner, group, space, isPartial, largest }: SpaceUsageRe
     group,
     modifiedMs: inode.mtimeMs,
     // As in getQuotaUsage, whoever may read a directory with a quota may know how much of it is used.
-    quota: inode.kind === InodeKind.DIRECTORY && space !== undefined ? quotaOf(inode, spaceOfInode(inode)) : null,
+    quota: inode.kind === InodeKind.DIRECTORY && space !== undefined ? quotaOf(inode) : null,
     ...(largest === undefined || space === undefined ? {} : partsOf(inode as Directory, space, largest)),
   };
 }
@@ -108,24 +110,24 @@ function jsonOf({ inode, owner, group, space, isPartial, largest }: SpaceUsageRe
 type QuotaJson = Static<typeof quotaListSchema>['quotas'][number];
 
 function quotaAt(directory: Directory): QuotaJson[] {
-  const quota = quotaOf(directory, spaceOfInode(directory));
+  const quota = quotaOf(directory);
   return quota === null ? [] : [{ path: pathOf(directory), ...quota }];
 }
 
 function fullest(found: QuotaJson[]): QuotaJson[] {
   const share = ({ names, namesUsed, spaceBytes, spaceUsedBytes }: QuotaJson): number =>
-    Math.max(names === null ? 0 : namesUsed / names, spaceBytes === null ? 0 : spaceUsedBytes / spaceBytes);
+    Math.max(quotaShare(namesUsed, names), quotaShare(spaceUsedBytes, spaceBytes));
   return found.sort((a, b) => share(b) - share(a)).slice(0, MAX_QUOTAS);
 }
 
-/** Quotas count the directory itself, so it is included. */
-function quotaOf({ namespaceQuota, spaceQuota }: Directory, { files, directories, spaceBytes }: SubtreeSpaceUsage) {
+function quotaOf(directory: Directory): SpaceUsageJson['quota'] {
+  const { namespaceQuota, spaceQuota } = directory;
   if (namespaceQuota < 0 && spaceQuota < 0) return null;
   return {
     names: namespaceQuota < 0 ? null : namespaceQuota,
-    namesUsed: files + directories + 1,
+    namesUsed: nameQuotaUsage(directory),
     spaceBytes: spaceQuota < 0 ? null : spaceQuota,
-    spaceUsedBytes: spaceBytes,
+    spaceUsedBytes: spaceQuotaUsage(directory),
   };
 }
 
