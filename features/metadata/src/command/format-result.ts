@@ -1,5 +1,5 @@
 import { maxOf } from '@rfs/base/collections';
-import { formatThousands, hasControlChars, quoteCsvField } from '@rfs/base/text';
+import { hasControlChars, quoteCsvField } from '@rfs/base/text';
 import { trustedLines } from '@rfs/cli/terminal';
 import { displayWidthOf, formatWithBinaryPrefix } from '@rfs/cli/text';
 import { isByteSizeColumn, type SqlResult } from '../sql/index.js';
@@ -7,7 +7,7 @@ import { isByteSizeColumn, type SqlResult } from '../sql/index.js';
 const BAR_WIDTH = 24;
 const EIGHTHS = ['', '▏', '▎', '▍', '▌', '▋', '▊', '▉'];
 
-/** The response as aligned text. Bytes have a unit. The numbers of the column `bars` are also drawn. */
+/** The response as aligned text. Bytes have a unit, and other numbers are plain. The numbers of the column `bars` are also drawn. */
 export function formatResultAsTable({ columns, rows }: SqlResult, bars?: string): string[] {
   const cells = rows.map((row) => row.map((value, at) => cellText(value, columns[at]?.name ?? '')));
   const names = columns.map(({ name }) => oneLine(name));
@@ -48,7 +48,7 @@ function cellText(value: unknown, column: string): string {
   if (value === null) return '';
   if (typeof value === 'object') return JSON.stringify(value);
   if (typeof value !== 'number') return oneLine(String(value));
-  if (!isByteSizeColumn(column)) return formatThousands(value);
+  if (!isByteSizeColumn(column)) return String(value);
   return value < 0 ? `-${formatWithBinaryPrefix(-value, '', 1)}` : formatWithBinaryPrefix(value, '', 1);
 }
 

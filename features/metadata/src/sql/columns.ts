@@ -107,7 +107,17 @@ export function snapshotFilesSql(source: string, snapshot: string): string {
   return `(select * replace (replace(parent, ${quoteSqlLiteral(`/.snapshot/${snapshot}`)}, '') as parent) from ${source})`;
 }
 
-/** Whether the numbers of a column are bytes, by its name. It may be that of a function, such as "sum(length)". */
+/** The columns of the tables and of the predefined queries that hold bytes. */
+const BYTE_COLUMN = '(length|space|block_size|space_quota|size_up_to|wasted|growth|(\\w+_)?bytes)';
+const BYTE_RESULT = new RegExp(
+  `^(${BYTE_COLUMN}|(sum|min|max|avg|median|any_value)\\((\\w+\\.)?"?${BYTE_COLUMN}"?\\))$`,
+  'i',
+);
+
+/**
+ * Whether the numbers of a result column are bytes, by its name: a column of bytes, or an aggregate of one, such as
+ * "sum(length)". Any other expression or alias may have another unit.
+ */
 export function isByteSizeColumn(column: string): boolean {
-  return /(^|[^a-z])(length|space|size|bytes|wasted|growth)([^a-z]|$)/i.test(column);
+  return BYTE_RESULT.test(column);
 }
