@@ -4,6 +4,7 @@ import type { DfsAttributes, FileStatus } from '../dfs/index.js';
 
 /** The mode of a file that does not have its final access rights yet. */
 export const PRIVATE_FILE_MODE = 0o600;
+const STICKY_BIT = 0o1000;
 
 /** The calls of a file system that change access rights. A refused `setOwner` throws AccessControlException. */
 export interface AccessRightsApi {
@@ -30,8 +31,10 @@ export async function copyAccessRights(files: AccessRightsApi, from: AccessRight
   const entries = from.acl ?? (from.hasAcl ? await attributes.aclEntries(from.path) : []);
   const hasGroup = from.group === to.group || (await isPermitted(files.setOwner(path, undefined, from.group)));
   const { mode, acl } = hasGroup ? { mode: from.mode, acl: entries } : forAnotherGroup(from.mode, entries);
-  if (from.hasAcl || to.hasAcl) await attributes.setAcl(path, aclFromModeAndEntries(mode, acl));
-  else if (mode !== to.mode) await files.setPermission(path, mode);
+  const needsAcl = from.hasAcl || to.hasAcl;
+  if (needsAcl) await attributes.setAcl(path, aclFromModeAndEntries(mode, acl));
+  // An ACL sets all bits of the mode except the sticky bit.
+  if ((mode ^ to.mode) & (needsAcl ? STICKY_BIT : ~0)) await files.setPermission(path, mode);
   const hasOwner = from.owner === to.owner || (await isPermitted(files.setOwner(path, from.owner, undefined)));
   return hasGroup && hasOwner;
 }

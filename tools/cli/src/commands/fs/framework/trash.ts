@@ -1,14 +1,12 @@
-import { FailureError } from '@rfs/base/failure';
 import { trashCheckpointName, trashCheckpointTime } from '@rfs/base/java-text';
-import { isPathWithin } from '@rfs/base/text';
+import { moveToTrash } from '@rfs/client/trash';
 import type { ShellFileSystem } from '../filesystems/contract.js';
-import { baseName, joinPath, parentOf } from '../model/path.js';
+import { baseName } from '../model/path.js';
 import { qualifyPath } from '../model/path-item.js';
 import { isNotFoundError, ShellError } from './errors.js';
 import type { FsShellContext } from './shell.js';
 
 const MS_PER_MINUTE = 60_000;
-const PRIVATE_MODE = 0o700;
 
 /**
  * The user's trash (TrashPolicyDefault): `.Trash` in the home directory, and one in each snapshottable directory if the
@@ -30,30 +28,10 @@ export class Trash {
   async take(path: string): Promise<boolean> {
     if ((await this.keptMs()) <= 0) return false;
     const { files } = this;
-    const root = await files.trashRootOf(path);
-    if (isPathWithin(path, root)) return false;
-    const home = parentOf(root) ?? '/';
-    if (isPathWithin(home, path)) {
-      throw new ShellError(`Cannot move "${qualifyPath(files, path)}" to the trash, as it contains the trash`);
-    }
-    let directory = `${root}/Current${parentOf(path) === '/' ? '' : (parentOf(path) ?? '')}`;
-    for (let attempt = 0; ; attempt++) {
-      try {
-        if (!(await files.mkdirs(directory, PRIVATE_MODE))) return false;
-      } catch (error) {
-        if (!isInTheWay(error)) throw this.cannotMove(path, joinPath(directory, baseName(path)), error);
-        directory = await this.besideFile(directory);
-        continue;
-      }
-      const target = await this.freeName(`${directory}/${baseName(path)}`);
-      try {
-        await files.moveToTrash(path, target);
-        this.shell.err.line(`Moved: '${qualifyPath(files, path)}' to trash at: ${qualifyPath(files, target)}`);
-        return true;
-      } catch (error) {
-        if (attempt > 0 || !(error instanceof FailureError)) throw this.cannotMove(path, target, error);
-      }
-    }
+    const qualify = (each: string): string => qualifyPath(files, each);
+    const target = await moveToTrash(files, path, () => this.shell.clock.nowMs(), qualify);
+    if (target !== undefined) this.shell.err.line(`Moved: '${qualify(path)}' to trash at: ${qualify(target)}`);
+    return target !== undefined;
   }
 
   /** Renames `Current` to a checkpoint with the present time. */
@@ -102,30 +80,4 @@ export class Trash {
       (await this.files.serverTrashMinutes()) || Number.parseFloat(this.shell.settings('fs.trash.interval') ?? '0');
     return Number.isFinite(minutes) ? minutes * MS_PER_MINUTE : 0;
   }
-
-  /** If a file is in the way of a trash directory, the time is appended to the name of that directory. */
-  private async besideFile(directory: string): Promise<string> {
-    let obstacle = directory;
-    while ((await this.files.status(obstacle)) === undefined) obstacle = parentOf(obstacle) ?? '/';
-    return obstacle + this.shell.clock.nowMs() + directory.slice(obstacle.length);
-  }
-
-  private async freeName(wanted: string): Promise<string> {
-    let name = wanted;
-    while ((await this.files.status(name)) !== undefined) name = wanted + this.shell.clock.nowMs();
-    return name;
-  }
-
-  private cannotMove(path: string, target: string, cause: unknown): unknown {
-    if (!(cause instanceof FailureError)) return cause;
-    const { files } = this;
-    const text = `Failed to move ${qualifyPath(files, path)} to trash ${qualifyPath(files, target)}`;
-    return new ShellError(`${text}: ${cause.message.split('\n', 1)[0]}`);
-  }
-}
-
-/** True if a directory cannot be created because there is a file with its name, or with the name of a directory above it. */
-function isInTheWay(error: unknown): boolean {
-  const code = error instanceof FailureError ? error.failure.code : undefined;
-  return code === 'FileAlreadyExistsException' || code === 'ParentNotDirectoryException';
 }
