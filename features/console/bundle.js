@@ -7,6 +7,19 @@ const DIRECTORY = import.meta.dirname;
 const ROOT = join(DIRECTORY, '../..');
 const WEB = join(DIRECTORY, 'dist/web');
 
+/** The page shares rules with the shell. This leaves out the modules beside them, which may need Node.js. */
+const onlyUsedModules = {
+  name: 'only-used-modules',
+  setup({ onResolve, resolve }) {
+    onResolve({ filter: /^node:/ }, ({ path }) => ({ path, external: true, sideEffects: false }));
+    onResolve({ filter: /^(@rfs\/|\.)/ }, async ({ path, kind, resolveDir, pluginData }) => {
+      if (pluginData !== undefined) return undefined;
+      const found = await resolve(path, { kind, resolveDir, pluginData: 'resolving' });
+      return found.path.startsWith(join(ROOT, 'common/')) ? { path: found.path, sideEffects: false } : undefined;
+    });
+  },
+};
+
 rmSync(WEB, { recursive: true, force: true });
 const { metafile } = await build({
   entryPoints: { app: join(DIRECTORY, 'src/page/main.tsx'), style: join(DIRECTORY, 'src/page/styles/main.css') },
@@ -22,9 +35,12 @@ const { metafile } = await build({
   jsx: 'automatic',
   jsxImportSource: 'preact',
   alias: { hysnappy: join(DIRECTORY, 'snappy.js') },
+  plugins: [onlyUsedModules],
   absWorkingDir: ROOT,
   logLevel: 'warning',
 });
+const forNode = Object.values(metafile.outputs).flatMap(({ imports }) => imports.filter(({ external }) => external));
+if (forNode.length > 0) throw new Error(`The console's page needs ${forNode[0].path}, which browsers do not have.`);
 // tools/release finds the bundled packages in this file.
 writeFileSync(join(DIRECTORY, 'dist/metafile.json'), JSON.stringify(metafile));
 

@@ -1,6 +1,12 @@
 import { render } from 'preact';
 import { AdminPage } from './admin/index.js';
-import { fetchLoginSession, needsLogin, subscribeToLiveUpdates, watchCurrentUser } from './api/index.js';
+import {
+  actingUserName,
+  fetchLoginSession,
+  needsLogin,
+  subscribeToLiveUpdates,
+  watchCurrentUser,
+} from './api/index.js';
 import { AppShell, LoginPage } from './app/index.js';
 import { ChangesPage } from './changes/index.js';
 import { DatanodesPage } from './datanodes/index.js';
@@ -56,7 +62,8 @@ function App() {
   if (needsLogin.value) return <LoginPage />;
   return (
     <AppShell>
-      <Page />
+      {/* Nothing that was fetched for one user is shown to the next one. */}
+      <Page key={actingUserName.value} />
     </AppShell>
   );
 }

@@ -1,12 +1,14 @@
+import { Failure, FailureError } from '@rfs/base/failure';
+
 /** An error response from the namenode or a datanode, with the name of the HDFS exception. */
-export class Refusal extends Error {
+export class Refusal extends FailureError {
   readonly exception: string;
   readonly status: number;
   /** All lines of the text. `message` is the first one, since Apache puts the stack trace behind it. */
   readonly details: string;
 
   constructor(exception: string, details: string, status: number) {
-    super(details.split('\n', 1)[0]);
+    super(new Failure(exception, details.split('\n', 1)[0] as string));
     this.details = details;
     this.exception = exception;
     this.status = status;
@@ -33,5 +35,8 @@ function remoteException(text: string): { exception: string; message: string } |
 
 /** The message to display for an error. */
 export function errorMessageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
+  if (!(error instanceof Error)) return String(error);
+  // WebHDFS refuses a name or an ACL entry by quoting the regular expression that it must match.
+  const invalid = /Invalid value: (".*") does not belong to the domain /.exec(error.message)?.[1];
+  return invalid === undefined ? error.message : `${invalid} is not valid. Check it for spaces and special characters.`;
 }

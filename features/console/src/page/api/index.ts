@@ -57,6 +57,7 @@ export {
   encodePath,
   exists,
   type FileStatus,
+  findFileStatus,
   getAclStatus,
   getFileStatus,
   listDirectory,

@@ -45,7 +45,9 @@ export async function fetchFromNamenode(path: string, init: RequestInit = {}): P
       if (response.status === 401) showLoginPage(requestedOrigin);
       return response;
     } catch (error) {
-      if (init.signal?.aborted || tries === MAX_TRIES) throw error;
+      if (init.signal?.aborted) throw error;
+      if (tries === MAX_TRIES)
+        throw new Error('The namenode, or the datanode that it redirects to, does not respond.', { cause: error });
       await failOverToLiveNamenode(requestedOrigin);
       if ((init.method ?? 'GET') !== 'GET')
         throw new Error('The connection to the namenode was lost. Check whether the change was applied.');

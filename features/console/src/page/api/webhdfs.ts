@@ -49,7 +49,7 @@ export function encodePath(path: string): string {
 
 /**
  * Calls a WebHDFS operation.
- * @throws Refusal
+ * @throws Refusal, also for the response `false`, by which DELETE and SETREPLICATION report a missing path
  */
 export async function callWebHdfs<T>(
   method: Method,
@@ -65,7 +65,10 @@ export async function callWebHdfs<T>(
   });
   await throwIfErrorResponse(response);
   const text = await response.text();
-  return (text === '' ? undefined : JSON.parse(text)) as T;
+  const reply = text === '' ? undefined : JSON.parse(text);
+  if (reply?.boolean === false)
+    throw new Refusal('FileNotFoundException', `${path} no longer exists.`, response.status);
+  return reply as T;
 }
 
 export async function getFileStatus(path: string, signal?: AbortSignal): Promise<FileStatus> {
@@ -112,15 +115,19 @@ export async function* listDirectory(path: string, signal: AbortSignal): AsyncGe
   yield batch.page;
 }
 
-/** Whether there is something at a path. */
-export async function exists(path: string): Promise<boolean> {
+/** The status of a path; undefined if there is nothing. */
+export async function findFileStatus(path: string): Promise<FileStatus | undefined> {
   try {
-    await getFileStatus(path);
-    return true;
+    return await getFileStatus(path);
   } catch (error) {
-    if (error instanceof Refusal && error.exception === 'FileNotFoundException') return false;
+    if (error instanceof Refusal && error.exception === 'FileNotFoundException') return undefined;
     throw error;
   }
+}
+
+/** Whether there is something at a path. */
+export async function exists(path: string): Promise<boolean> {
+  return (await findFileStatus(path)) !== undefined;
 }
 
 /** The datanode URL at which a file is read or written. */

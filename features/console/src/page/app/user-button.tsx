@@ -2,6 +2,7 @@ import { User } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { actingUserName, loginSession, logOut, namenodeOrigin, switchUser } from '../api/index.js';
 import { Dialog, showDialog } from '../shared/index.js';
+import { cancelAllTransfers } from '../transfers/index.js';
 
 /** Shows the current user, and allows switching to another. */
 export function UserButton() {
@@ -32,8 +33,13 @@ function LogoutDialog({ user, authMethod }: NonNullable<typeof loginSession.valu
 
 function UserDialog() {
   const [name, setName] = useState(actingUserName.value);
+  const run = async (): Promise<void> => {
+    // Unfinished transfers would continue as the new user.
+    if (name.trim() !== actingUserName.value) cancelAllTransfers();
+    switchUser(name.trim());
+  };
   return (
-    <Dialog title="Act as another user" action="Continue" run={async () => switchUser(name.trim())}>
+    <Dialog title="Act as another user" action="Continue" run={run}>
       <p>As in HDFS without Kerberos, the user name is not authenticated. A guest has read-only access.</p>
       <label>
         User

@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { actingUserName, namenodeOrigin, openNamespaceEventStream } from '../api/index.js';
+import { namenodeOrigin, openNamespaceEventStream } from '../api/index.js';
 
 /** An event of docs/data/events.md. Its other fields depend on its type. */
 export interface NamespaceEvent {
@@ -49,6 +49,6 @@ export function useChangeFeed(path: string): ChangeFeedState {
       clearInterval(timer);
       show();
     };
-  }, [path, namenodeOrigin.value, actingUserName.value]);
+  }, [path, namenodeOrigin.value]);
   return feed;
 }

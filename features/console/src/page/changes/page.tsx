@@ -1,6 +1,6 @@
 import type { OpenFilesReport } from '@rfs/namenode/admin';
 import { useState } from 'preact/hooks';
-import { actingUserName, getJson } from '../api/index.js';
+import { getJson } from '../api/index.js';
 import {
   DataTable,
   FileLink,
@@ -41,7 +41,7 @@ export function ChangesPage() {
         </form>
       </header>
       <OpenFiles path={path} />
-      <LiveChanges key={`${actingUserName.value} ${path}`} path={path} />
+      <LiveChanges key={path} path={path} />
     </div>
   );
 }

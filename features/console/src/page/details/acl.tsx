@@ -17,6 +17,8 @@ import type { DetailsSectionProps } from './props.js';
 
 const KINDS = ['user', 'group', 'default:user', 'default:group'];
 const RIGHTS = ['r--', 'r-x', 'rw-', 'rwx', '---'];
+/** An entry of a named user or group, with the prefix of its scope. HDFS requires the other entries. */
+const NAMED = /^(default:|)(?:user|group):[^:]/;
 
 /** The access control list: what users and groups may do besides owner and group. */
 export function AclSection({ path, status, refusals, changed }: DetailsSectionProps) {
@@ -31,7 +33,8 @@ export function AclSection({ path, status, refusals, changed }: DetailsSectionPr
     if (aclspec !== '') await callWebHdfs('PUT', 'MODIFYACLENTRIES', path, { aclspec });
   };
   const add = async () => {
-    const entry = `${kind}:${name}:${rights}`;
+    if (/[,:]/.test(name)) throw new Error('Enter one name, without commas and colons.');
+    const entry = `${kind}:${name.trim()}:${rights}`;
     await restrictOthers(entry);
     await callWebHdfs('PUT', 'MODIFYACLENTRIES', path, { aclspec: entry });
     setName('');
@@ -39,7 +42,12 @@ export function AclSection({ path, status, refusals, changed }: DetailsSectionPr
   };
   const drop = async (entry: string) => {
     await restrictOthers(entry);
-    await callWebHdfs('PUT', 'REMOVEACLENTRIES', path, { aclspec: aclSubjectOf(entry) });
+    // Only named entries need a mask. Without both, the mode expresses all rights again.
+    const prefix = entry.startsWith('default:') ? 'default:' : '';
+    const others = (await getAclStatus(path)).entries.filter((each) => aclSubjectOf(each) !== aclSubjectOf(entry));
+    const needsMask = others.some((each) => NAMED.exec(each)?.[1] === prefix);
+    const aclspec = needsMask ? aclSubjectOf(entry) : `${aclSubjectOf(entry)},${prefix}mask::`;
+    await callWebHdfs('PUT', 'REMOVEACLENTRIES', path, { aclspec });
     changed();
   };
   return (
@@ -52,7 +60,7 @@ export function AclSection({ path, status, refusals, changed }: DetailsSectionPr
               {effectiveEntry(entry, entries) !== entry &&
                 ` (effective: ${effectiveEntry(entry, entries).split(':').at(-1)})`}
             </code>
-            {!entry.startsWith('mask:') && (
+            {NAMED.test(entry) && (
               <PermissionGatedButton
                 refusal={refusals.own}
                 class="quiet"
@@ -65,7 +73,7 @@ export function AclSection({ path, status, refusals, changed }: DetailsSectionPr
           </li>
         ))}
       </ul>
-      <InlineSaveForm action="Add" disabled={name === ''} refusal={refusals.own} run={add}>
+      <InlineSaveForm action="Add" disabled={name.trim() === ''} refusal={refusals.own} run={add}>
         <div class="fields">
           <select aria-label="Entry type" value={kind} onChange={(event) => setKind(event.currentTarget.value)}>
             {KINDS.slice(0, status.type === 'DIRECTORY' ? 4 : 2).map((each) => (

@@ -1,30 +1,26 @@
 import type { UserAccessExplanation } from '@rfs/namenode/admin';
 import { useState } from 'preact/hooks';
 import { currentUser, getJson, superuserRequiredReason } from '../api/index.js';
-import { CollapsibleSection, InlineSaveForm } from '../shared/index.js';
+import { CollapsibleSection, InlineSaveForm, useRequest } from '../shared/index.js';
 import type { DetailsSectionProps } from './props.js';
 
 /** What a user may do at the path, and which policy, ACL or mode decides. */
-export function EffectiveAccessSection({ path }: DetailsSectionProps) {
+export function EffectiveAccessSection({ path, status }: DetailsSectionProps) {
   const [named, setNamed] = useState<string>();
-  const [explanation, setExplanation] = useState<
-    UserAccessExplanation & { readonly path: string; readonly user: string }
-  >();
-  const user = named ?? currentUser.value?.user ?? '';
-  const check = async () => {
-    setExplanation({
-      ...(await getJson<UserAccessExplanation>(`/access?${new URLSearchParams({ user, path })}`)),
-      path,
-      user,
-    });
-  };
+  /** The last check. It is repeated whenever the entry changes. */
+  const [checked, setChecked] = useState<{ readonly user: string }>();
+  const { value: explanation, failure } = useRequest(
+    async () => checked && getJson<UserAccessExplanation>(`/access?${new URLSearchParams({ ...checked, path })}`),
+    [checked, path, status],
+  );
+  const user = (named ?? currentUser.value?.user ?? '').trim();
   return (
     <CollapsibleSection title="Effective permissions" summary="">
-      <InlineSaveForm action="Check access" disabled={user === ''} run={check}>
+      <InlineSaveForm action="Check access" disabled={user === ''} run={async () => setChecked({ user })}>
         <label>
           Check for
           <input
-            value={user}
+            value={named ?? user}
             disabled={superuserRequiredReason() !== undefined}
             title={superuserRequiredReason()}
             spellcheck={false}
@@ -32,12 +28,16 @@ export function EffectiveAccessSection({ path }: DetailsSectionProps) {
           />
         </label>
       </InlineSaveForm>
-      {explanation?.path === path &&
-        explanation.actions.map(({ action, allowed, reason }) => (
-          <p key={action}>
-            {explanation.user} {allowed ? 'may' : 'may not'} {action} it: <span class="muted">{reason}</span>
-          </p>
-        ))}
+      {failure !== undefined && (
+        <p class="failure" role="alert">
+          {failure}
+        </p>
+      )}
+      {explanation?.actions.map(({ action, allowed, reason }) => (
+        <p key={action}>
+          {checked?.user} {allowed ? 'may' : 'may not'} {action} it: <span class="muted">{reason}</span>
+        </p>
+      ))}
     </CollapsibleSection>
   );
 }

@@ -15,7 +15,8 @@ export function PermissionsSection({ path, status, refusals, changed }: DetailsS
   const bits = useEdits<Record<number, boolean>>(Object.fromEntries(BITS.map((bit) => [bit, (mode & bit) !== 0])));
   const isDirectory = status.type === 'DIRECTORY';
   const save = async () => {
-    if (names.isEdited) await callWebHdfs('PUT', 'SETOWNER', path, names.edits);
+    const { owner, group } = names.edits;
+    if (names.isEdited) await callWebHdfs('PUT', 'SETOWNER', path, { owner: owner?.trim(), group: group?.trim() });
     if (bits.isEdited) {
       // The call sets all bits, so the others must be the present ones.
       const present = Number.parseInt((await getFileStatus(path)).permission, 8);

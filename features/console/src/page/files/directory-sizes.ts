@@ -1,5 +1,5 @@
 import { useMemo } from 'preact/hooks';
-import { actingUserName, type DirectorySpaceUsage, type FileStatus, getJson } from '../api/index.js';
+import { type DirectorySpaceUsage, type FileStatus, getJson } from '../api/index.js';
 import { useRequest } from '../shared/index.js';
 import { listingReloadCounter } from './listing.js';
 
@@ -21,7 +21,7 @@ export function useDirectorySizes(path: string, entries: readonly FileStatus[]):
   const { value: space } = useRequest(
     async () =>
       isWanted ? getJson<DirectorySpaceUsage>(`/space?${new URLSearchParams({ path, top: LARGEST })}`) : undefined,
-    [path, isWanted, listingReloadCounter(), actingUserName.value],
+    [path, isWanted, listingReloadCounter()],
   );
   return useMemo(() => {
     if (space === undefined) return entries;

@@ -1,3 +1,4 @@
+import { isInTrashCheckpoint } from '@rfs/client/trash';
 import { FolderPlus, Search, Trash2, Upload } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
@@ -10,31 +11,27 @@ import {
   type MenuItem,
   navigate,
   PermissionGatedButton,
+  parentOf,
   runAndNotifyOnError,
   showNotification,
   useDeniedOperations,
 } from '../shared/index.js';
 import { downloadAsZip, downloadFile, uploadDropped, uploadFiles } from '../transfers/index.js';
+import { changeEntries } from './change-entries.js';
+import { showDeleteDialog } from './delete-dialog.jsx';
 import {
   showBulkCopyDialog,
   showCopyDialog,
-  showDeleteDialog,
   showMoveDialog,
   showNewDirectoryDialog,
   showRenameDialog,
 } from './dialogs.jsx';
 import { useDirectorySizes } from './directory-sizes.js';
 import { DirectoryTable } from './directory-table.jsx';
-import {
-  type DirectoryListing,
-  listingReloadCounter,
-  reloadListings,
-  scheduleListingReload,
-  useSortedEntries,
-} from './listing.js';
+import { type DirectoryListing, listingReloadCounter, scheduleListingReload, useSortedEntries } from './listing.js';
 import { useSelection } from './selection.js';
 import type { SortOrder } from './sort.js';
-import { restoreFromTrash, trashDirectory, trashOriginalPath } from './trash.js';
+import { findTrashDirectory, restoreFromTrash } from './trash.js';
 
 interface DirectoryProps {
   readonly path: string;
@@ -144,6 +141,10 @@ function DirectoryActions({ path, refusal }: ActionProps) {
     const input = event.currentTarget as HTMLInputElement;
     uploadFiles(path, input.files ?? [], scheduleListingReload);
     input.value = '';
+    if (input.webkitdirectory)
+      showNotification(
+        'The browser has left out empty directories, if any. To include them, drop the directory on the list.',
+      );
   };
   return (
     <>
@@ -158,7 +159,7 @@ function DirectoryActions({ path, refusal }: ActionProps) {
       <PermissionGatedButton refusal={refusal} onClick={() => showNewDirectoryDialog(path)}>
         <FolderPlus size={16} /> New directory
       </PermissionGatedButton>
-      <button type="button" onClick={() => runAndNotifyOnError(openTrash)}>
+      <button type="button" onClick={() => runAndNotifyOnError(() => openTrash(path))}>
         <Trash2 size={16} /> Trash
       </button>
       <input ref={files} type="file" multiple hidden aria-label="Files to upload" onChange={take} />
@@ -167,10 +168,20 @@ function DirectoryActions({ path, refusal }: ActionProps) {
   );
 }
 
-async function openTrash(): Promise<void> {
-  const directory = await trashDirectory();
+async function openTrash(from: string): Promise<void> {
+  const directory = await findTrashDirectory(from);
   if (directory === undefined) showNotification('The trash is empty.');
   else navigate(`/files${encodePath(directory)}`);
+}
+
+function restoreAll(paths: readonly string[]): Promise<void> {
+  let restored = '';
+  return changeEntries(paths, {
+    change: async (path) => {
+      restored = await restoreFromTrash(path);
+    },
+    report: (what) => (paths.length === 1 ? `Restored ${restored}.` : `Restored ${what} to ${parentOf(restored)}.`),
+  });
 }
 
 interface ChosenProps extends ActionProps, Pick<DirectoryProps, 'showDetails'> {
@@ -188,16 +199,10 @@ function ChosenActions({ path, chosen, refusal, showDetails }: ChosenProps) {
     if (only.type !== 'SYMLINK') more.push({ text: 'Copy…', run: () => showCopyDialog(first) });
     more.push({ text: 'Details', run: () => showDetails(first) });
   } else more.push({ text: 'Copy…', run: () => showBulkCopyDialog(path, chosen) });
-  const back = () =>
-    runAndNotifyOnError(async () => {
-      for (const each of paths()) await restoreFromTrash(each);
-      reloadListings();
-      showNotification('Restored to the original location.');
-    });
   return (
     <>
-      {trashOriginalPath(first) !== undefined && (
-        <PermissionGatedButton refusal={refusal} onClick={back}>
+      {isInTrashCheckpoint(first) && (
+        <PermissionGatedButton refusal={refusal} onClick={() => runAndNotifyOnError(() => restoreAll(paths()))}>
           Restore
         </PermissionGatedButton>
       )}

@@ -1,3 +1,4 @@
+import { isInTrashCheckpoint } from '@rfs/client/trash';
 import { Download, Trash2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { encodePath, type FileStatus } from '../api/index.js';
@@ -14,8 +15,9 @@ import {
 } from '../shared/index.js';
 import { downloadFile } from '../transfers/index.js';
 import { BlockLocationsView } from './blocks.jsx';
-import { showCopyDialog, showDeleteDialog, showMoveDialog, showRenameDialog } from './dialogs.jsx';
-import { restoreFromTrash, trashOriginalPath } from './trash.js';
+import { showDeleteDialog } from './delete-dialog.jsx';
+import { showCopyDialog, showMoveDialog, showRenameDialog } from './dialogs.jsx';
+import { restoreFromTrash } from './trash.js';
 
 interface FileProps {
   readonly path: string;
@@ -32,11 +34,7 @@ export function FileView({ path, status }: FileProps) {
   const leave = () => navigate(`/files${encodePath(directory)}`, true);
   const unreadable = useDeniedOperations(path, status).read;
   const refusal = useDeniedOperations(directory, status).remove([status]);
-  const origin = trashOriginalPath(path);
-  const back = async () => {
-    await restoreFromTrash(path);
-    navigate(`/files${encodePath(origin as string)}`, true);
-  };
+  const back = async (): Promise<void> => navigate(`/files${encodePath(await restoreFromTrash(path))}`, true);
   return (
     <section class="file" aria-label="File">
       <div class="toolbar">
@@ -47,7 +45,7 @@ export function FileView({ path, status }: FileProps) {
             </button>
           ))}
         </div>
-        {origin !== undefined && (
+        {isInTrashCheckpoint(path) && (
           <PermissionGatedButton refusal={refusal} onClick={() => runAndNotifyOnError(back)}>
             Restore
           </PermissionGatedButton>

@@ -1,50 +1,51 @@
-import { callWebHdfs, exists } from '../api/index.js';
-import { baseName, parentOf } from '../shared/index.js';
+import { moveToTrash, originalPathOf, type TrashFileSystem } from '@rfs/client/trash';
+import { callWebHdfs, exists, findFileStatus, listDirectory } from '../api/index.js';
+import { joinPath, parentOf } from '../shared/index.js';
+import { moveEntry } from './move-entry.js';
 
-/** A path in a user's trash. The text after `Current` or a trash checkpoint is the original path. */
-const IN_TRASH = /^.*\/\.Trash\/(?:Current|\d{10,})(\/.+)$/;
-const PRIVATE = '700';
-
-/** Renames a path. Throws if HDFS returns false. */
-export async function renamePath(from: string, to: string): Promise<void> {
-  const { boolean } = await callWebHdfs<{ boolean: boolean }>('PUT', 'RENAME', from, { destination: to });
-  if (!boolean)
-    throw new Error(`Cannot rename ${from} to ${to}: the destination exists, or its parent directory is missing.`);
-}
+const files: TrashFileSystem = {
+  trashRootOf: async (path) => (await callWebHdfs<{ Path: string }>('GET', 'GETTRASHROOT', path)).Path,
+  status: findFileStatus,
+  mkdirs: async (path, mode) =>
+    (await callWebHdfs<{ boolean: boolean }>('PUT', 'MKDIRS', path, { permission: mode.toString(8) })).boolean,
+  moveToTrash: (from, to) => callWebHdfs('PUT', 'RENAME', from, { destination: to, renameoptions: 'TO_TRASH' }),
+};
 
 /**
- * Moves a path into its user's trash, as Hadoop's shell does (TrashPolicyDefault.moveToTrash).
+ * Moves a path into its user's trash, as `rfs fs -rm` does.
  * @returns the new path in the trash
  */
-export async function moveToTrash(path: string): Promise<string> {
-  let target = `${await currentTrash(path)}${path}`;
-  await callWebHdfs('PUT', 'MKDIRS', parentOf(target), { permission: PRIVATE });
-  if (await exists(target)) target += Date.now();
-  await renamePath(path, target);
+export async function trashPath(path: string): Promise<string> {
+  const target = await moveToTrash(files, path, Date.now);
+  if (target === undefined) throw new Error(`${path} is already in the trash, and can only be deleted permanently.`);
   return target;
 }
 
-/** The trash directory with the user's most recent deletions; undefined if the trash is empty. */
-export async function trashDirectory(): Promise<string | undefined> {
-  const directory = await currentTrash('/');
-  return (await exists(directory)) ? directory : undefined;
+/**
+ * The directory that shows what the user has deleted: a trash, or its checkpoint if it has only one. The trash for the
+ * entries of `directory` comes first, because an encryption zone has its own. Undefined if every trash is empty.
+ */
+export async function findTrashDirectory(directory: string): Promise<string | undefined> {
+  const nearest = await files.trashRootOf(joinPath(directory, 'entry'));
+  const { Paths } = await callWebHdfs<{ Paths: readonly { path: string }[] | null }>('GET', 'GETTRASHROOTS', '/');
+  for (const root of new Set([nearest, ...(Paths ?? []).map(({ path }) => path)])) {
+    if (!(await exists(root))) continue;
+    for await (const [first, second] of listDirectory(root, new AbortController().signal)) {
+      if (first !== undefined) return second === undefined ? joinPath(root, first.pathSuffix) : root;
+    }
+  }
+  return undefined;
 }
 
-/** The directory to which the present user moves what is deleted at `path`. It may not exist yet. */
-async function currentTrash(path: string): Promise<string> {
-  const { Path: root } = await callWebHdfs<{ Path: string }>('GET', 'GETTRASHROOT', path);
-  return `${root}/Current`;
-}
-
-/** The original path of an entry in the trash; undefined for a path outside the trash. */
-export function trashOriginalPath(path: string): string | undefined {
-  return IN_TRASH.exec(path)?.[1];
-}
-
-/** Restores an entry from the trash, and recreates its parent directory if necessary. */
-export async function restoreFromTrash(path: string, to = trashOriginalPath(path)): Promise<void> {
-  if (to === undefined) throw new Error(`${baseName(path)} is not in the trash.`);
-  if (await exists(to)) throw new Error(`${to} already exists. Rename it first.`);
+/**
+ * Restores an entry from the trash, and recreates its parent directory if necessary.
+ * @param known the original path, if the caller knows it
+ * @returns the restored path
+ */
+export async function restoreFromTrash(path: string, known?: string): Promise<string> {
+  const to = known ?? (await originalPathOf(files, path));
+  if (to === undefined) throw new Error(`${path} is not in the trash.`);
   await callWebHdfs('PUT', 'MKDIRS', parentOf(to));
-  await renamePath(path, to);
+  await moveEntry(path, to);
+  return to;
 }

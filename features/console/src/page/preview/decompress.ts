@@ -1,5 +1,5 @@
-import { Gunzip, Unzlib } from 'fflate';
 import { Decompress as Unzstd } from 'fzstd';
+import { InflateMembers } from './inflate-members.js';
 
 type Decoder = new (
   take: (bytes: Uint8Array) => void,
@@ -11,7 +11,11 @@ type Decoder = new (
  * Decoders by the file extensions of Hadoop's codecs. The browser's own decoder stops after the first member of a gzip
  * file.
  */
-const DECODERS: Readonly<Record<string, Decoder>> = { '.gz': Gunzip, '.deflate': Unzlib, '.zst': Unzstd };
+const DECODERS: Readonly<Record<string, Decoder>> = {
+  '.gz': InflateMembers,
+  '.deflate': InflateMembers,
+  '.zst': Unzstd,
+};
 /** The input size of one decoding step. It is small because the output can be thousands of times larger. */
 const STEP_BYTES = 1024;
 /**
@@ -45,16 +49,17 @@ export async function* decompressChunks(codec: string, chunks: AsyncIterable<Uin
     if (outputBytes > MAX_STEP_OUTPUT_BYTES || windowOf(decoder) > MAX_WINDOW_BYTES) throw new TooLarge();
     output.push(bytes);
   });
-  const decode = (bytes: Uint8Array, isLast: boolean): Uint8Array[] => {
+  function* decode(bytes: Uint8Array, isLast: boolean): Generator<Uint8Array> {
     outputBytes = 0;
     try {
       decoder.push(bytes, isLast);
     } catch (error) {
       if (error instanceof TooLarge) throw new Error('This file needs too much memory for a browser. Download it.');
+      yield* output.splice(0);
       throw new Error(`This is not a valid ${codec} file: ${(error as Error).message}.`);
     }
-    return output.splice(0);
-  };
+    yield* output.splice(0);
+  }
   let pausedMs = performance.now();
   for await (const chunk of chunks) {
     for (let at = 0; at < chunk.length; at += STEP_BYTES) {

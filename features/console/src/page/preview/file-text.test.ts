@@ -27,6 +27,34 @@ test('compressed text is read with all its members, and damage is reported', asy
   await assert.rejects(decompressText('.gz', long.subarray(0, 500)), /not a valid \.gz file/);
 });
 
+test('compressed text that is cut at any byte, or has a wrong checksum, is reported', async () => {
+  const text = Array.from({ length: 300 }, (_, at) => `line ${at}\n`).join('');
+  for (const [codec, whole] of [
+    ['.gz', gzipSync(text)],
+    ['.deflate', deflateSync(text)],
+  ] as const) {
+    assert.equal(await decompressText(codec, Buffer.concat([whole, whole, Buffer.alloc(9)])), text + text);
+    for (let length = 1; length < whole.length; length++)
+      await assert.rejects(
+        decompressText(codec, whole.subarray(0, length)),
+        /its end is missing/,
+        `${codec} ${length}`,
+      );
+    await assert.rejects(decompressText(codec, Buffer.from(whole).fill(1, whole.length - 1)), /incorrect/);
+  }
+});
+
+test('a search counts CR and CRLF as line ends, also between chunks', async () => {
+  const found = await all(findMatchingLines(each('a\r', '\nb\r', 'x\r\n\rx\r'), 'x'));
+  assert.deepEqual(
+    found.map(({ line, after }) => [line, after]),
+    [
+      [3, ''],
+      [5, ''],
+    ],
+  );
+});
+
 test('a small Zstandard input cannot allocate gigabytes', async () => {
   const frame = (window: string, block: string) =>
     Buffer.from(`28b52ffd00${window}${block.repeat(250)}0b000078`, 'hex');

@@ -19,16 +19,19 @@ const BY_ENDING: Readonly<Record<string, PreviewKind>> = {
 };
 
 const PARQUET_MARK = 'PAR1';
+const SNIFF_CHARACTERS = 4096;
 
 /**
- * Chooses the preview type from a file's name and first bytes. An empty file counts as text, so that it can be tailed.
+ * Chooses the preview type from a file's name and the start of its text. An empty file counts as text, so that it can be tailed.
  */
-export function detectPreviewKind(name: string, start: Uint8Array): PreviewKind {
-  if (start.length === 0) return 'text';
+export function detectPreviewKind(name: string, start: string): PreviewKind {
   const codec = compressionCodecOf(name);
-  if (codec !== undefined) return /\.[ct]sv$/i.test(name.slice(0, -codec.length)) ? 'table' : 'compressed';
+  if (start.length === 0) return codec === undefined ? 'text' : 'compressed';
+  if (codec !== undefined && /\.[ct]sv$/i.test(name.slice(0, -codec.length))) return 'table';
+  const isBinary = start.slice(0, SNIFF_CHARACTERS).includes('\0');
+  if (codec !== undefined) return isBinary ? 'bytes' : 'compressed';
   const known = BY_ENDING[name.slice(name.lastIndexOf('.') + 1).toLowerCase()];
   if (known !== undefined) return known;
-  if (new TextDecoder('latin1').decode(start.subarray(0, PARQUET_MARK.length)) === PARQUET_MARK) return 'parquet';
-  return start.includes(0) ? 'bytes' : 'text';
+  if (start.startsWith(PARQUET_MARK)) return 'parquet';
+  return isBinary ? 'bytes' : 'text';
 }

@@ -1,3 +1,5 @@
+import { withLineFeeds } from './line-ends.js';
+
 /** A line that contains what was searched for. Of a long line, it has only the surroundings of the first match. */
 export interface MatchingLine {
   /** The first line is 1. */
@@ -26,8 +28,11 @@ export async function* findMatchingLines(chunks: AsyncIterable<string>, wanted: 
   };
   const keptCharacters = 2 * CONTEXT_CHARACTERS + wanted.length;
   for await (const chunk of chunks) {
-    const lines = (rest + chunk).split('\n');
-    rest = lines.pop() as string;
+    const joined = rest + chunk;
+    // A CR at the end may be the first half of a CRLF.
+    const held = joined.endsWith('\r') ? '\r' : '';
+    const lines = withLineFeeds(joined.slice(0, joined.length - held.length)).split('\n');
+    rest = lines.pop() + held;
     for (const text of lines) {
       for (const match of matchIn(text)) yield match;
       line++;
@@ -37,5 +42,5 @@ export async function* findMatchingLines(chunks: AsyncIterable<string>, wanted: 
       rest = rest.slice(-keptCharacters);
     }
   }
-  yield* matchIn(rest);
+  yield* matchIn(rest.replace(/\r$/, ''));
 }

@@ -1,7 +1,9 @@
-import { readFileBytes } from '../api/index.js';
+import { useMemo, useState } from 'preact/hooks';
 import { useRequest } from '../shared/index.js';
 import { CompressedPreview } from './compressed.jsx';
 import { CsvPreview } from './csv.jsx';
+import { detectEncoding, ENCODINGS, undecodableNotice } from './encoding.js';
+import { decodeFileStart, type FileStart, readFileStart } from './file-text.js';
 import { HexDumpPreview } from './hex-dump.jsx';
 import { ImagePreview } from './image.jsx';
 import { JsonPreview } from './json.jsx';
@@ -10,8 +12,6 @@ import { ParquetPreview } from './parquet/index.js';
 import type { PreviewProps } from './props.js';
 import { FileContentSearch } from './search.jsx';
 import { TextPreview } from './text.jsx';
-
-const SNIFF_BYTES = 4096;
 
 const PREVIEWS = {
   parquet: ParquetPreview,
@@ -27,19 +27,35 @@ const SEARCHABLE = ['text', 'compressed', 'table', 'json'];
 
 /** The beginning of a file, in the form that suits it. */
 export function Preview(props: PreviewProps) {
-  const { path } = props;
-  const start = useRequest(
-    async () => new Uint8Array(await (await readFileBytes(path, { length: SNIFF_BYTES })).arrayBuffer()),
-    [path],
+  const { value, failure } = useRequest(() => readFileStart(props.path), [props.path]);
+  if (failure !== undefined) return <p class="failure">{failure}</p>;
+  return value === undefined ? <p class="empty">Loading…</p> : <Content {...props} start={value} />;
+}
+
+function Content(props: PreviewProps & { readonly start: FileStart }) {
+  const { path, start } = props;
+  const [encoding, setEncoding] = useState(() => detectEncoding(start.bytes));
+  // The kind stays when the user chooses another encoding, so that the choice can be undone.
+  const [kind] = useState(() => detectPreviewKind(path, decodeFileStart(start, encoding)));
+  const notice = useMemo(
+    () => start.failure ?? undecodableNotice(decodeFileStart(start, encoding), encoding),
+    [start, encoding],
   );
-  if (start.failure !== undefined) return <p class="failure">{start.failure}</p>;
-  if (start.value === undefined) return <p class="empty">Loading…</p>;
-  const kind = detectPreviewKind(path, start.value);
   const Shown = PREVIEWS[kind];
-  if (!SEARCHABLE.includes(kind)) return <Shown {...props} />;
+  if (!SEARCHABLE.includes(kind)) return <Shown {...props} encoding={encoding} />;
+  const choice = (
+    <select aria-label="Encoding" value={encoding} onChange={(event) => setEncoding(event.currentTarget.value)}>
+      {ENCODINGS.map((name) => (
+        <option key={name} value={name}>
+          Encoding: {name}
+        </option>
+      ))}
+    </select>
+  );
   return (
-    <FileContentSearch {...props}>
-      <Shown {...props} />
+    <FileContentSearch {...props} encoding={encoding} controls={choice}>
+      {notice !== undefined && <p class="failure">{notice}</p>}
+      <Shown {...props} encoding={encoding} />
     </FileContentSearch>
   );
 }

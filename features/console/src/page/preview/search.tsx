@@ -2,15 +2,22 @@ import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { errorMessageOf } from '../api/index.js';
 import { formatBytes, formatCount, formatCountWithNoun } from '../shared/index.js';
+import { undecodableNotice } from './encoding.js';
 import { streamFileText } from './file-text.js';
 import { findMatchingLines, type MatchingLine } from './matching-lines.js';
-import type { PreviewProps } from './props.js';
+import type { TextPreviewProps } from './props.js';
 
 const MAX_MATCHES = 1000;
 const SHOW_EVERY_MS = 200;
 
+interface SearchProps extends TextPreviewProps {
+  /** Shown beside the field. */
+  readonly controls: ComponentChildren;
+  readonly children: ComponentChildren;
+}
+
 /** A field to search the whole file. While it is used, the matching lines take the place of `children`. */
-export function FileContentSearch({ children, ...file }: PreviewProps & { readonly children: ComponentChildren }) {
+export function FileContentSearch({ controls, children, ...file }: SearchProps) {
   const [typed, setTyped] = useState('');
   const [wanted, setWanted] = useState('');
   return (
@@ -33,8 +40,9 @@ export function FileContentSearch({ children, ...file }: PreviewProps & { readon
           }}
         />
         <button type="submit">Search</button>
+        {controls}
       </form>
-      {wanted === '' ? children : <Matches key={wanted} {...file} wanted={wanted} />}
+      {wanted === '' ? children : <Matches key={`${file.encoding} ${wanted}`} {...file} wanted={wanted} />}
     </>
   );
 }
@@ -43,20 +51,31 @@ interface Progress {
   readonly matches: readonly MatchingLine[];
   readonly fetchedBytes: number;
   readonly isOver: boolean;
-  readonly failure?: string;
+  readonly failure: string | undefined;
 }
 
-function Matches({ path, status, wanted }: PreviewProps & { readonly wanted: string }) {
+function Matches({ path, status, encoding, wanted }: TextPreviewProps & { readonly wanted: string }) {
   const [stop] = useState(() => new AbortController());
-  const [progress, show] = useState<Progress>({ matches: [], fetchedBytes: 0, isOver: false });
+  const [progress, show] = useState<Progress>({ matches: [], fetchedBytes: 0, isOver: false, failure: undefined });
   useEffect(() => {
-    const now = { matches: [] as MatchingLine[], fetchedBytes: 0, isOver: false };
+    const now = {
+      matches: [] as MatchingLine[],
+      fetchedBytes: 0,
+      isOver: false,
+      failure: undefined as string | undefined,
+    };
     const timer = setInterval(() => show({ ...now }), SHOW_EVERY_MS);
-    const search = async () => {
-      const text = streamFileText(path, stop.signal, (bytes) => {
+    async function* text(): AsyncGenerator<string> {
+      const fetched = (bytes: number): void => {
         now.fetchedBytes = bytes;
-      });
-      for await (const match of findMatchingLines(text, wanted)) if (now.matches.push(match) === MAX_MATCHES) break;
+      };
+      for await (const chunk of streamFileText(path, encoding, stop.signal, fetched)) {
+        now.failure ??= undecodableNotice(chunk, encoding);
+        yield chunk;
+      }
+    }
+    const search = async () => {
+      for await (const match of findMatchingLines(text(), wanted)) if (now.matches.push(match) === MAX_MATCHES) break;
     };
     search()
       .finally(() => clearInterval(timer))
@@ -66,7 +85,9 @@ function Matches({ path, status, wanted }: PreviewProps & { readonly wanted: str
           show({
             ...now,
             isOver: true,
-            failure: stop.signal.aborted ? 'The search was stopped.' : errorMessageOf(error),
+            failure: stop.signal.aborted
+              ? 'The search was stopped.'
+              : `The search is incomplete. ${errorMessageOf(error)}`,
           }),
       );
     return () => stop.abort();

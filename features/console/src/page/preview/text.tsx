@@ -1,7 +1,8 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { errorMessageOf, readAppendedBytes, readFileBytes } from '../api/index.js';
 import { formatBytes } from '../shared/index.js';
-import type { PreviewProps } from './props.js';
+import { withLineFeeds } from './line-ends.js';
+import type { TextPreviewProps } from './props.js';
 
 const PAGE_BYTES = 256 * 1024;
 const FOLLOW_MS = 1000;
@@ -9,10 +10,10 @@ const FOLLOW_MS = 1000;
 const KEPT_CHARACTERS = 1024 * 1024;
 
 /** Text, a page at a time, or its end as it grows. */
-export function TextPreview({ path, status }: PreviewProps) {
+export function TextPreview({ path, status, encoding }: TextPreviewProps) {
   const [at, setAt] = useState(0);
   const [follow, setFollow] = useState(false);
-  const page = useTextPage(path, at, follow);
+  const page = useTextPage(path, encoding, at, follow);
   const box = useRef<HTMLPreElement>(null);
   const { text } = page;
   useLayoutEffect(() => {
@@ -61,7 +62,7 @@ export function TextPreview({ path, status }: PreviewProps) {
       {page.failure !== undefined && <p class="failure">{page.failure}</p>}
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: what scrolls must be reached by keyboard */}
       <pre class="text" ref={box} tabIndex={0}>
-        {text}
+        {withLineFeeds(text)}
       </pre>
     </>
   );
@@ -77,12 +78,12 @@ interface Page {
 const EMPTY: Page = { text: '', endBytes: 0, failure: undefined };
 
 /** Reads one page of text. With `follow`, also reads data that is appended later. */
-function useTextPage(path: string, at: number, follow: boolean): Page {
+function useTextPage(path: string, encoding: string, at: number, follow: boolean): Page {
   const [page, setPage] = useState(EMPTY);
   useEffect(() => {
     const stop = new AbortController();
     // Characters may be cut between two responses.
-    const decoder = new TextDecoder();
+    const decoder = new TextDecoder(encoding);
     let text = '';
     let endBytes = at;
     let timer: ReturnType<typeof setTimeout> | undefined;
@@ -109,6 +110,6 @@ function useTextPage(path: string, at: number, follow: boolean): Page {
       stop.abort();
       clearTimeout(timer);
     };
-  }, [path, at, follow]);
+  }, [path, encoding, at, follow]);
   return page;
 }

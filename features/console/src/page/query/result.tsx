@@ -1,7 +1,7 @@
-import { csvFormatRows } from 'd3-dsv';
+import { quoteCsvField } from '@rfs/base/text';
 import { Download } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { DataTable, FileLink, formatBytes, formatCount, formatCountWithNoun } from '../shared/index.js';
+import { DataTable, FileLink, formatBytes, formatCountWithNoun } from '../shared/index.js';
 import { saveBlob } from '../transfers/index.js';
 import type { QueryResult, QueryResultColumn } from './run.js';
 
@@ -68,7 +68,6 @@ function barOf(share: number) {
 function cellOf(value: unknown, { kind }: QueryResultColumn) {
   if (value === null) return null;
   if (typeof value === 'number' && kind === 'bytes') return `${value < 0 ? '-' : ''}${formatBytes(Math.abs(value))}`;
-  if (Number.isSafeInteger(value)) return formatCount(value as number);
   return typeof value === 'string' && value.startsWith('/') ? <FileLink path={value} /> : plainText(value);
 }
 
@@ -77,7 +76,10 @@ function plainText(value: unknown): string {
 }
 
 function save({ columns, rows }: QueryResult): void {
-  const texts = rows.map((row) => row.map((value) => (value === null ? '' : plainText(value))));
-  const csv = csvFormatRows([columns.map(({ name }) => name), ...texts]);
+  const fieldOf = (value: unknown, at: number): string => {
+    if (value === null) return '';
+    return columns[at]?.kind === 'other' ? quoteCsvField(plainText(value)) : plainText(value);
+  };
+  const csv = [columns.map(({ name }) => quoteCsvField(name)), ...rows.map((row) => row.map(fieldOf))].join('\n');
   saveBlob(new Blob([`${csv}\n`], { type: 'text/csv;charset=utf-8' }), 'result.csv');
 }

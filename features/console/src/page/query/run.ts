@@ -1,5 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
-import { actingUserName, errorMessageOf, postJson, Refusal } from '../api/index.js';
+import { errorMessageOf, postJson, Refusal } from '../api/index.js';
 
 export interface QueryResultColumn {
   readonly name: string;
@@ -55,6 +55,6 @@ export function useSqlQuery(query: SqlQueryRequest | undefined): QueryRunState |
     show({ state: 'running', note: 'Running…', stop });
     void attempt();
     return () => aborter.abort();
-  }, [query, actingUserName.value]);
+  }, [query]);
   return run;
 }

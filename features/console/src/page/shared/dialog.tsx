@@ -2,6 +2,7 @@ import { signal } from '@preact/signals';
 import type { ComponentChildren, VNode } from 'preact';
 import { useEffect, useId, useRef, useState } from 'preact/hooks';
 import { errorMessageOf } from '../api/index.js';
+import { showFailureNotification, showNotification } from './notifications.jsx';
 
 const shown = signal<VNode | undefined>(undefined);
 
@@ -28,13 +29,16 @@ interface DialogProps {
   readonly danger?: boolean;
   readonly disabled?: boolean;
   /** Performs the action. If it throws, the error is shown and the dialog stays open. */
-  readonly run: () => Promise<unknown> | undefined;
+  readonly run: (cancel: AbortSignal) => Promise<unknown> | undefined;
+  /** True if `run` obeys its signal, and then reports what it has done. */
+  readonly isCancellable?: boolean | undefined;
 }
 
-/** A dialog with one action. Escape and Cancel change nothing. */
-export function Dialog({ title, children, action, danger, disabled, run }: DialogProps) {
+/** A dialog with one action. Escape and Cancel close it. If the action has begun, a notification reports its outcome. */
+export function Dialog({ title, children, action, danger, disabled, run, isCancellable }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null);
   const id = useId();
+  const [cancelled] = useState(() => new AbortController());
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<string>();
   useEffect(() => {
@@ -47,15 +51,21 @@ export function Dialog({ title, children, action, danger, disabled, run }: Dialo
     setBusy(true);
     setFailure(undefined);
     try {
-      await run();
-      closeDialog();
+      await run(cancelled.signal);
+      if (!cancelled.signal.aborted) closeDialog();
+      else if (!isCancellable) showNotification(`It was too late to cancel. "${action}" has been carried out.`);
     } catch (error) {
+      if (cancelled.signal.aborted) showFailureNotification(errorMessageOf(error));
       setFailure(errorMessageOf(error));
       setBusy(false);
     }
   };
+  const cancel = (): void => {
+    cancelled.abort();
+    closeDialog();
+  };
   return (
-    <dialog ref={element} aria-labelledby={id} onCancel={closeDialog}>
+    <dialog ref={element} aria-labelledby={id} onCancel={cancel}>
       <form onSubmit={submit}>
         <h2 id={id}>{title}</h2>
         <div class="dialog-body">{children}</div>
@@ -65,7 +75,7 @@ export function Dialog({ title, children, action, danger, disabled, run }: Dialo
           </p>
         )}
         <div class="dialog-actions">
-          <button type="button" onClick={closeDialog}>
+          <button type="button" onClick={cancel}>
             Cancel
           </button>
           <button type="submit" class={danger ? 'danger' : 'primary'} disabled={busy || disabled}>

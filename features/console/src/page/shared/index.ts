@@ -22,7 +22,13 @@ export {
 } from './format.js';
 export { lazyComponent, preloadLazyComponents } from './lazy-component.jsx';
 export { Menu, type MenuItem } from './menu.jsx';
-export { NotificationHost, runAndNotifyOnError, showNotification } from './notifications.jsx';
+export {
+  type NotificationAction,
+  NotificationHost,
+  runAndNotifyOnError,
+  showFailureNotification,
+  showNotification,
+} from './notifications.jsx';
 export { baseName, isInSnapshot, joinPath, parentOf } from './paths.js';
 export { PermissionGatedButton } from './permission-button.jsx';
 export { formatMemberRole, isUnhealthy, raftGroupSummary } from './raft-members.js';

@@ -2,11 +2,17 @@ import { signal } from '@preact/signals';
 import { X } from 'lucide-preact';
 import { errorMessageOf } from '../api/index.js';
 
+/** A button of a notification, which undoes what the notification reports. */
+export interface NotificationAction {
+  readonly text: string;
+  run(): Promise<unknown>;
+}
+
 interface Notice {
   readonly id: number;
   readonly text: string;
   readonly failed: boolean;
-  readonly action?: { readonly text: string; run(): Promise<unknown> } | undefined;
+  readonly action?: NotificationAction | undefined;
 }
 
 const SHOWN_MS = 8000;
@@ -15,19 +21,19 @@ const notices = signal<readonly Notice[]>([]);
 let lastId = 0;
 
 /** Shows a notification for a few seconds, with an undo action if there is one. */
-export function showNotification(text: string, action?: Notice['action']): void {
+export function showNotification(text: string, action?: NotificationAction): void {
   const id = add({ text, failed: false, action });
   setTimeout(() => drop(id), SHOWN_MS);
 }
 
 /** Shows an error notification until the user dismisses it. */
-function notifyFailure(error: unknown): void {
-  add({ text: errorMessageOf(error), failed: true });
+export function showFailureNotification(text: string, action?: NotificationAction): void {
+  add({ text, failed: true, action });
 }
 
 /** Runs the action of a button, and shows a notification if it fails. */
 export function runAndNotifyOnError(work: () => Promise<unknown>): void {
-  work().catch(notifyFailure);
+  work().catch((error) => showFailureNotification(errorMessageOf(error)));
 }
 
 function add(notice: Omit<Notice, 'id'>): number {

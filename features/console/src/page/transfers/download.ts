@@ -1,4 +1,4 @@
-import { callWebHdfs, type FileStatus, namenodeOrigin, webHdfsUrl } from '../api/index.js';
+import { callWebHdfs, type FileStatus, namenodeOrigin, readFileBytes, webHdfsUrl } from '../api/index.js';
 import { baseName, joinPath, runAndNotifyOnError } from '../shared/index.js';
 import { mapConcurrentlyInOrder } from './map-concurrently.js';
 import { enqueueTransfer, recordTransferProgress } from './queue.js';
@@ -6,7 +6,11 @@ import { readTreeContents } from './tree-contents.js';
 
 /** Starts a browser download of a file. The data streams from a datanode and is not held in the page's memory. */
 export function downloadFile(path: string): void {
-  save(`${namenodeOrigin.value}${webHdfsUrl('OPEN', path)}`, baseName(path));
+  runAndNotifyOnError(async () => {
+    // The browser does not tell the page why a download has failed, so the first byte is read here.
+    await (await readFileBytes(path, { length: 1 })).arrayBuffer();
+    save(`${namenodeOrigin.value}${webHdfsUrl('OPEN', path)}`, baseName(path));
+  });
 }
 
 /** Saves files and directories as one ZIP archive, which the browser puts together on its disk. */
@@ -27,8 +31,12 @@ export function downloadAsZip(directory: string, entries: readonly FileStatus[])
             controller.enqueue(chunk);
           },
         });
-        const archive = makeZip(readTreeContents(directory, entries, signal)).pipeThrough(count, { signal });
-        saveBlob(await new Response(archive).blob(), name);
+        const written = makeZip(readTreeContents(directory, entries, signal)).pipeTo(count.writable, { signal });
+        const archive = new Response(count.readable).blob();
+        // `written` fails with the cause, and `archive` only with "Failed to fetch".
+        await Promise.allSettled([written, archive]);
+        await written;
+        saveBlob(await archive, name);
       },
     });
   });

@@ -1,5 +1,5 @@
 export { copyRecursively } from './copy.js';
 export { downloadAsZip, downloadFile, saveBlob } from './download.js';
 export { TransferPanel } from './panel.jsx';
-export { orListAsFailed } from './queue.js';
+export { cancelAllTransfers, listAsStopped, orListAsFailed } from './queue.js';
 export { uploadDropped, uploadFiles } from './upload.js';

@@ -33,6 +33,7 @@ let lastId = 0;
 let running = 0;
 let next = 0;
 let isReported = false;
+let cancellation = new AbortController();
 
 /** Incremented when a transfer changes, to trigger a render. */
 const version = signal(0);
@@ -43,10 +44,19 @@ export function listTransfers(): readonly FileTransfer[] {
   return all;
 }
 
-/** Adds a transfer to the queue. */
-export function enqueueTransfer(request: Pick<FileTransfer, 'name' | 'totalBytes' | 'work' | 'replace'>): void {
+/**
+ * Adds a transfer to the queue.
+ * @param cancel stops this transfer
+ */
+export function enqueueTransfer(
+  request: Pick<FileTransfer, 'name' | 'totalBytes' | 'work' | 'replace'>,
+  cancel?: AbortSignal,
+): void {
   const fresh = { movedBytes: 0, state: 'waiting', failure: undefined, stop: new AbortController() } as const;
-  all.push({ ...request, ...fresh, id: ++lastId });
+  const transfer: FileTransfer = { ...request, ...fresh, id: ++lastId };
+  all.push(transfer);
+  if (cancel?.aborted) stopTransfer(transfer);
+  cancel?.addEventListener('abort', () => stopTransfer(transfer));
   start();
   show();
 }
@@ -60,6 +70,16 @@ export async function orListAsFailed(name: string, work: () => Promise<void>): P
     all.push({ ...failed, name, work, stop: new AbortController(), id: ++lastId });
     show();
   }
+}
+
+/** Lists a directory whose remaining entries were not queued, because the user has stopped its transfer. */
+export function listAsStopped(name: string): void {
+  enqueueTransfer({ name, totalBytes: 0, work: () => Promise.resolve() }, AbortSignal.abort());
+}
+
+/** The signal of the next {@link cancelAllTransfers}, for work that is still adding transfers. */
+export function nextCancellation(): AbortSignal {
+  return cancellation.signal;
 }
 
 /** Why a symbolic link is missing from a copy or an archive. */
@@ -83,10 +103,14 @@ export function removeTransfer(transfer: FileTransfer): void {
 
 /** Cancels all unfinished transfers. */
 export function cancelAllTransfers(): void {
-  for (const transfer of all) {
-    if (transfer.state === 'waiting') transfer.state = 'stopped';
-    transfer.stop.abort();
-  }
+  cancellation.abort();
+  cancellation = new AbortController();
+  for (const transfer of all) stopTransfer(transfer);
+}
+
+function stopTransfer(transfer: FileTransfer): void {
+  if (transfer.state === 'waiting') transfer.state = 'stopped';
+  transfer.stop.abort();
   show();
 }
 

@@ -45,7 +45,7 @@ export const analystBrowserTests: BrowserTests = [
       const { page } = harness;
       await harness.put('/ask/app.log.gz', gzipSync(`${'INFO all is well\n'.repeat(30_000)}ERROR disk is full\n`));
       await harness.open('/files/ask/app.log.gz');
-      await page.getByText('characters, decompressed').waitFor();
+      await page.getByText('The first 256 KiB, decompressed').waitFor();
       await page.getByLabel('Search in the file').fill('error');
       await page.keyboard.press('Enter');
       await page.getByText('30,001 ERROR disk is full').waitFor();

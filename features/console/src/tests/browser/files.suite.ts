@@ -171,6 +171,7 @@ export const filesPageBrowserTests: BrowserTests = [
       await page.getByRole('button', { name: 'Move to trash' }).click();
       await page.getByText('This directory is empty').waitFor();
       await page.getByRole('button', { name: 'Trash', exact: true }).click();
+      await page.waitForURL(/\.Trash/);
       await page.getByRole('link', { name: 'bin', exact: true }).click();
       await page.getByRole('checkbox', { name: 'Select keep' }).click();
       await page.getByRole('region', { name: 'Directory' }).getByRole('button', { name: 'Restore' }).click();
@@ -193,6 +194,7 @@ export const filesPageBrowserTests: BrowserTests = [
       await page.getByRole('button', { name: 'Move to trash' }).click();
       await page.getByText('This directory is empty').waitFor();
       await page.getByRole('button', { name: 'Trash', exact: true }).click();
+      await page.waitForURL(/\.Trash/);
       await page.getByRole('link', { name: 'alone', exact: true }).click();
       await page.getByRole('link', { name: 'one.txt' }).click();
       const file = page.getByRole('region', { name: 'File' });

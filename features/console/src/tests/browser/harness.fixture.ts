@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { chromiumPath } from '@rfs/testing/browser';
-import { type DaemonProcess, ProcessCluster, STABLE_LEADER_ARGS, WAIT_TIMEOUT_MS } from '@rfs/testing/cluster';
+import {
+  type DaemonProcess,
+  ProcessCluster,
+  runRfsInProcess,
+  STABLE_LEADER_ARGS,
+  WAIT_TIMEOUT_MS,
+} from '@rfs/testing/cluster';
 import { type Browser, chromium, type Page } from 'playwright-core';
 
 /** A superuser: the one who started the namenodes. */
@@ -51,11 +57,31 @@ export class BrowserTestHarness {
     await this.cluster.stop();
   }
 
-  /** Shows a page of the console, as the operator. */
-  async open(path: string): Promise<void> {
+  /** Shows a page of the console, by default as the operator. */
+  async open(path: string, user = OPERATOR): Promise<void> {
     const url = new URL(path, this.cluster.description.webhdfs);
-    url.searchParams.set('user.name', OPERATOR);
+    url.searchParams.set('user.name', user);
     await this.page.goto(url.href);
+  }
+
+  /** Selects entries of the directory that is shown. */
+  async select(...names: readonly string[]): Promise<void> {
+    for (const name of names) await this.page.getByRole('checkbox', { name: `Select ${name}`, exact: true }).click();
+  }
+
+  /** Takes the refused requests out of the complaints, and fails unless there were so many. */
+  expectRefusals(count: number): void {
+    const all = this.complaints.splice(0);
+    const others = all.filter((text) => !/responded with a status of 40[034] /.test(text));
+    this.complaints.push(...others);
+    assert.equal(all.length - others.length, count, all.join('\n'));
+  }
+
+  /** Runs a command of rfs, which must succeed, and returns its output. */
+  async rfs(...words: readonly string[]): Promise<string> {
+    const { code, out, err } = await runRfsInProcess(words, { HADOOP_CONF_DIR: this.cluster.description.conf });
+    assert.equal(code, 0, out + err);
+    return out;
   }
 
   /** Asks WebHDFS beside the browser. */

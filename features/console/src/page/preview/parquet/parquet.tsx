@@ -42,7 +42,7 @@ export function ParquetPreview({ path, status }: ParquetPreviewProps) {
         {formatCountWithNoun(metadata.row_groups.length, 'row group')}
         {metadata.created_by === undefined ? '' : `, written by ${metadata.created_by}`}
       </p>
-      <Rows path={path} file={file} metadata={metadata} />
+      {metadata.num_rows > 0 && <Rows path={path} file={file} metadata={metadata} />}
       <Schema metadata={metadata} />
       <RowGroups metadata={metadata} />
     </div>
