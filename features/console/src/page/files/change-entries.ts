@@ -9,12 +9,14 @@ import {
 } from '../shared/index.js';
 import { reloadListings } from './listing.js';
 
-interface EntryChange {
+export interface EntryChange {
   readonly change: (path: string) => Promise<unknown>;
   /** The sentence that reports the change, such as "Deleted 3 entries." for `what` = "3 entries". */
   readonly report: (what: string) => string;
   readonly undo?: NotificationAction;
   readonly cancel?: AbortSignal;
+  /** What the page does if something has changed. By default, it reloads the listing. */
+  readonly afterwards?: (() => void) | undefined;
 }
 
 /**
@@ -23,7 +25,7 @@ interface EntryChange {
  */
 export async function changeEntries(
   paths: readonly string[],
-  { change, report, undo, cancel }: EntryChange,
+  { change, report, undo, cancel, afterwards = reloadListings }: EntryChange,
 ): Promise<void> {
   const failures: string[] = [];
   let changed = 0;
@@ -36,7 +38,8 @@ export async function changeEntries(
       failures.push(errorMessageOf(error));
     }
   }
-  reloadListings();
+  if (changed > 0) afterwards();
+  else reloadListings();
   if (changed === paths.length) return showNotification(report(describeEntries(paths)), undo);
   const failed =
     failures.length > 1 ? `${formatCount(failures.length)} have failed. The first: ${failures[0]}` : failures[0];

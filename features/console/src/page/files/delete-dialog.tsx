@@ -2,7 +2,7 @@ import { isInTrashCheckpoint } from '@rfs/client/trash';
 import { useEffect, useState } from 'preact/hooks';
 import { callWebHdfs, errorMessageOf, type FileStatus } from '../api/index.js';
 import { Dialog, formatBytes, formatCountWithNoun, joinPath, showDialog } from '../shared/index.js';
-import { changeEntries, describeEntries } from './change-entries.js';
+import { changeEntries, describeEntries, type EntryChange } from './change-entries.js';
 import { restoreFromTrash, trashPath } from './trash.js';
 
 /** Shows what would be deleted, then moves it to the trash or deletes it permanently. */
@@ -35,10 +35,8 @@ function DeleteDialog({ paths, entries, then }: DeleteProps) {
     if (paths.length > MAX_COUNTED) setLost(listedText(entries));
     else contentsOf(paths).then(setLost, (error) => setLost(errorMessageOf(error)));
   }, [paths, entries]);
-  const run = async (cancel: AbortSignal): Promise<void> => {
-    await (forever ? deletePermanently(paths, cancel) : moveAllToTrash(paths, cancel));
-    then?.();
-  };
+  const run = (cancel: AbortSignal): Promise<void> =>
+    changeEntries(paths, { ...(forever ? PERMANENT_DELETION : createTrashChange()), cancel, afterwards: then });
   return (
     <Dialog
       title={`Delete ${describeEntries(paths)}?`}
@@ -56,24 +54,24 @@ function DeleteDialog({ paths, entries, then }: DeleteProps) {
   );
 }
 
-function deletePermanently(paths: readonly string[], cancel: AbortSignal): Promise<void> {
-  const change = (path: string): Promise<void> => callWebHdfs('DELETE', 'DELETE', path, { recursive: true });
-  return changeEntries(paths, { change, report: (what) => `Deleted ${what}.`, cancel });
-}
+const PERMANENT_DELETION: EntryChange = {
+  change: (path) => callWebHdfs('DELETE', 'DELETE', path, { recursive: true }),
+  report: (what) => `Deleted ${what}.`,
+};
 
-function moveAllToTrash(paths: readonly string[], cancel: AbortSignal): Promise<void> {
+/** A move to the trash, which remembers the entries so that it can be undone. */
+function createTrashChange(): EntryChange {
   const inTrash = new Map<string, string>();
   const restore = (): Promise<void> =>
     changeEntries([...inTrash.keys()], {
       change: (path) => restoreFromTrash(inTrash.get(path) as string, path),
       report: (what) => `Restored ${what}.`,
     });
-  return changeEntries(paths, {
+  return {
     change: async (path) => inTrash.set(path, await trashPath(path)),
     report: (what) => `Moved ${what} to the trash.`,
     undo: { text: 'Restore', run: restore },
-    cancel,
-  });
+  };
 }
 
 function listedText(entries: readonly FileStatus[]): string {

@@ -30,7 +30,7 @@ export function showNewDirectoryDialog(directory: string): void {
  * Asks for another name.
  * @param then what the page does when it is done
  */
-export function showRenameDialog(path: string, then?: () => void): void {
+export function showRenameDialog(path: string, then = reloadListings): void {
   showDialog(
     <NameDialog
       title={`Rename ${baseName(path)}`}
@@ -38,8 +38,8 @@ export function showRenameDialog(path: string, then?: () => void): void {
       action="Rename"
       initial={baseName(path)}
       run={async (name) => {
-        await moveEntry(path, joinPath(parentOf(path), name)).finally(reloadListings);
-        then?.();
+        await moveEntry(path, joinPath(parentOf(path), name));
+        then();
       }}
     />,
   );
@@ -60,8 +60,8 @@ export function showMoveDialog(paths: readonly string[], from: string, then?: ()
           change: (path) => moveEntry(path, joinPath(directory, baseName(path))),
           report: (what) => `Moved ${what} to ${directory}.`,
           cancel,
+          afterwards: then,
         });
-        then?.();
       }}
     />,
   );
