@@ -35,8 +35,5 @@ function remoteException(text: string): { exception: string; message: string } |
 
 /** The message to display for an error. */
 export function errorMessageOf(error: unknown): string {
-  if (!(error instanceof Error)) return String(error);
-  // WebHDFS refuses a name or an ACL entry by quoting the regular expression that it must match.
-  const invalid = /Invalid value: (".*") does not belong to the domain /.exec(error.message)?.[1];
-  return invalid === undefined ? error.message : `${invalid} is not valid. Check it for spaces and special characters.`;
+  return error instanceof Error ? error.message : String(error);
 }

@@ -1,6 +1,6 @@
 import { X } from 'lucide-preact';
 import { useState } from 'preact/hooks';
-import { callWebHdfs, getAclStatus } from '../api/index.js';
+import { callWebHdfs, getAclStatus, Refusal } from '../api/index.js';
 import {
   aclSubjectOf,
   CollapsibleSection,
@@ -33,10 +33,14 @@ export function AclSection({ path, status, refusals, changed }: DetailsSectionPr
     if (aclspec !== '') await callWebHdfs('PUT', 'MODIFYACLENTRIES', path, { aclspec });
   };
   const add = async () => {
-    if (/[,:]/.test(name)) throw new Error('Enter one name, without commas and colons.');
+    const invalid = new Error(`"${name.trim()}" is not a valid name. Check it for spaces and special characters.`);
+    if (/[,:]/.test(name)) throw invalid;
     const entry = `${kind}:${name.trim()}:${rights}`;
     await restrictOthers(entry);
-    await callWebHdfs('PUT', 'MODIFYACLENTRIES', path, { aclspec: entry });
+    await callWebHdfs('PUT', 'MODIFYACLENTRIES', path, { aclspec: entry }).catch((error) => {
+      // WebHDFS refuses a name by quoting the regular expression for a whole ACL.
+      throw error instanceof Refusal && error.exception === 'IllegalArgumentException' ? invalid : error;
+    });
     setName('');
     changed();
   };

@@ -14,7 +14,7 @@ export function CsvPreview({ path, start, encoding }: TextPreviewProps) {
     [start, encoding, chosen],
   );
   const [head = [], ...shown] = rows.slice(0, 1 + SHOWN_ROWS);
-  const width = Math.max(head.length, ...shown.map((row) => row.length));
+  const width = shown.reduce((widest, row) => Math.max(widest, row.length), head.length);
   const isWhole = start.isWhole && rows.length <= 1 + SHOWN_ROWS;
   return (
     <>

@@ -18,7 +18,6 @@ export {
   formatPermission,
   formatShortTime,
   parseSize,
-  rightsText,
 } from './format.js';
 export { lazyComponent, preloadLazyComponents } from './lazy-component.jsx';
 export { Menu, type MenuItem } from './menu.jsx';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { runRfsInProcess } from '@rfs/testing/cluster';
 import { openDetailsSection } from './details.suite.js';
+import { fileContentTests } from './file-content.suite.js';
 import type { BrowserTests } from './files.suite.js';
 import { runBrowserTests } from './run.fixture.js';
 
@@ -67,4 +68,5 @@ const figureTests: BrowserTests = [
   ],
 ];
 
-runBrowserTests(figureTests, ['--datanodes', '1']);
+// In this order: the last test takes the datanode out of service.
+runBrowserTests([...fileContentTests, ...figureTests], ['--datanodes', '1']);

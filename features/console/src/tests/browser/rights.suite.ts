@@ -18,7 +18,7 @@ export const rightsTests: BrowserTests = [
         await list.getByRole('button', { name: 'Add' }).click();
       };
       await add('bob smith');
-      await list.getByText('"user:bob smith:r-x" is not valid. Check it for spaces').waitFor();
+      await list.getByText('"bob smith" is not a valid name. Check it for spaces').waitFor();
       await add('bob ');
       await list.getByText('user:bob:r-x').waitFor();
       assert.equal(await list.getByRole('button', { name: /^Remove/ }).count(), 1);

@@ -352,6 +352,17 @@ test('a slow disk is reported with its directory, unless its datanode is dead', 
   assert.equal(shown?.slow, 'Its disk /data/3 needs 120 ms per operation.');
 });
 
+test('the status names the running datanodes that have left service', () => {
+  const states = ['DECOMMISSIONED', 'IN_MAINTENANCE', 'IN_MAINTENANCE'] as const;
+  const out = states.map((adminState) => ({ ...TEST_DATANODE_STATUS, adminState }));
+  const stopped = out.map((node) => ({ ...node, alive: false }));
+  const { level, text } = stateOf({ datanodes: [TEST_DATANODE_STATUS, ...out, ...stopped] });
+  assert.deepEqual(
+    [level, text],
+    ['ok', 'All data is safe. One datanode is decommissioned. 2 datanodes are in maintenance.'],
+  );
+});
+
 test('the overview reports an overloaded datanode as slow, and the remaining time of a decommissioning datanode', () => {
   const busy = { ...TEST_DATANODE_STATUS, xferPort: 2, transfers: 80 };
   const leaving = { blocks: 25, openBlocks: 1, outOfServiceOnlyBlocks: 3, forMs: 30_000 };
