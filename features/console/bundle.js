@@ -1,5 +1,6 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
@@ -10,13 +11,16 @@ const WEB = join(DIRECTORY, 'dist/web');
 /** The page shares rules with the shell. This leaves out the modules beside them, which may need Node.js. */
 const onlyUsedModules = {
   name: 'only-used-modules',
-  setup({ onResolve, resolve }) {
+  setup({ onResolve, onLoad }) {
+    const shared = (path) => ({ path, namespace: 'shared', sideEffects: false });
     onResolve({ filter: /^node:/ }, ({ path }) => ({ path, external: true, sideEffects: false }));
-    onResolve({ filter: /^(@rfs\/|\.)/ }, async ({ path, kind, resolveDir, pluginData }) => {
-      if (pluginData !== undefined) return undefined;
-      const found = await resolve(path, { kind, resolveDir, pluginData: 'resolving' });
-      return found.path.startsWith(join(ROOT, 'common/')) ? { path: found.path, sideEffects: false } : undefined;
-    });
+    // PERF: `resolve` of esbuild takes minutes for all imports, and the namespace keeps those of libraries out of this hook.
+    onResolve({ filter: /^@rfs\// }, ({ path }) => shared(fileURLToPath(import.meta.resolve(path))));
+    onResolve({ filter: /^\./, namespace: 'shared' }, ({ path, importer }) => shared(join(dirname(importer), path)));
+    onLoad({ filter: /./, namespace: 'shared' }, ({ path }) => ({
+      contents: readFileSync(path),
+      resolveDir: dirname(path),
+    }));
   },
 };
 
