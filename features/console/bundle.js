@@ -1,11 +1,28 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { brotliCompressSync, constants, gzipSync } from 'node:zlib';
 import { build } from 'esbuild';
 
 const DIRECTORY = import.meta.dirname;
 const ROOT = join(DIRECTORY, '../..');
 const WEB = join(DIRECTORY, 'dist/web');
+
+/** The page shares rules with the shell. This leaves out the modules beside them, which may need Node.js. */
+const onlyUsedModules = {
+  name: 'only-used-modules',
+  setup({ onResolve, onLoad }) {
+    const shared = (path) => ({ path, namespace: 'shared', sideEffects: false });
+    onResolve({ filter: /^node:/ }, ({ path }) => ({ path, external: true, sideEffects: false }));
+    // PERF: `resolve` of esbuild takes minutes for all imports, and the namespace keeps those of libraries out of this hook.
+    onResolve({ filter: /^@rfs\// }, ({ path }) => shared(fileURLToPath(import.meta.resolve(path))));
+    onResolve({ filter: /^\./, namespace: 'shared' }, ({ path, importer }) => shared(join(dirname(importer), path)));
+    onLoad({ filter: /./, namespace: 'shared' }, ({ path }) => ({
+      contents: readFileSync(path),
+      resolveDir: dirname(path),
+    }));
+  },
+};
 
 rmSync(WEB, { recursive: true, force: true });
 const { metafile } = await build({
@@ -22,9 +39,12 @@ const { metafile } = await build({
   jsx: 'automatic',
   jsxImportSource: 'preact',
   alias: { hysnappy: join(DIRECTORY, 'snappy.js') },
+  plugins: [onlyUsedModules],
   absWorkingDir: ROOT,
   logLevel: 'warning',
 });
+const forNode = Object.values(metafile.outputs).flatMap(({ imports }) => imports.filter(({ external }) => external));
+if (forNode.length > 0) throw new Error(`The console's page needs ${forNode[0].path}, which browsers do not have.`);
 // tools/release finds the bundled packages in this file.
 writeFileSync(join(DIRECTORY, 'dist/metafile.json'), JSON.stringify(metafile));
 

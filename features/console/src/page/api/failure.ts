@@ -1,12 +1,14 @@
+import { Failure, FailureError } from '@rfs/base/failure';
+
 /** An error response from the namenode or a datanode, with the name of the HDFS exception. */
-export class Refusal extends Error {
+export class Refusal extends FailureError {
   readonly exception: string;
   readonly status: number;
   /** All lines of the text. `message` is the first one, since Apache puts the stack trace behind it. */
   readonly details: string;
 
   constructor(exception: string, details: string, status: number) {
-    super(details.split('\n', 1)[0]);
+    super(new Failure(exception, details.split('\n', 1)[0] as string));
     this.details = details;
     this.exception = exception;
     this.status = status;
