@@ -27,5 +27,7 @@ test('a filter matches substrings, or whole names if it contains a wildcard', ()
   assert.equal(names('BETA', byName), 'beta Beta.csv');
   assert.equal(names('*.csv', byName), 'Beta.csv gamma.csv');
   assert.equal(names('a*', byName), 'alpha.log');
+  assert.equal(names('*a*a*', byName), 'alpha.log gamma.csv');
+  assert.equal(names('bet*ta', byName), '');
   assert.equal(names('.c', byName), 'Beta.csv gamma.csv');
 });

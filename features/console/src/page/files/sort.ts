@@ -33,7 +33,17 @@ function matcher(filter: string): ((name: string) => boolean) | undefined {
   const wanted = filter.trim().toLowerCase();
   if (wanted === '') return undefined;
   if (!wanted.includes('*')) return (name) => name.toLowerCase().includes(wanted);
-  const parts = wanted.split('*').map((part) => part.replace(/[.+?^${}()|[\]\\]/g, '\\$&'));
-  const pattern = new RegExp(`^${parts.join('.*')}$`, 'i');
-  return (name) => pattern.test(name);
+  const [first = '', ...middle] = wanted.split('*');
+  const last = middle.pop() ?? '';
+  // The earliest place of each part leaves the most room for the next, so nothing is tried twice.
+  return (name) => {
+    const text = name.toLowerCase();
+    let at = first.length;
+    for (const part of middle) {
+      const found = text.indexOf(part, at);
+      if (found < 0) return false;
+      at = found + part.length;
+    }
+    return text.startsWith(first) && text.slice(at).endsWith(last);
+  };
 }

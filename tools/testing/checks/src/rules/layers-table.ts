@@ -211,7 +211,10 @@ export const WRAPPED_LIBRARIES: Readonly<
   Record<string, { readonly homes: readonly string[]; readonly instead: string }>
 > = {
   lmdb: { homes: ['namenode/src/store'], instead: 'use the store contract of @rfs/base/store' },
-  re2js: { homes: ['namenode/src/policy-engine'], instead: 'use @rfs/namenode/policy-engine' },
+  re2js: {
+    homes: ['namenode/src/policy-engine', 'tools/cli/src/commands/fs/glob'],
+    instead: 'use @rfs/namenode/policy-engine, or GlobPattern',
+  },
   pg: { homes: ['features/remote-store/src/engines'], instead: 'use a RemoteStoreEngine' },
   fastify: {
     homes: [

@@ -1,8 +1,11 @@
 import { ShellError } from '../framework/errors.js';
 
+/** Each pattern costs at least one call, and their number doubles with each group. */
+const MAX_PATTERNS = 100_000;
+
 /**
  * Expands groups that contain a slash: `/{a/b,c}/d` becomes `/a/b/d` and `/c/d`. Groups without a slash stay, because
- * {@link GlobPattern} supports them (GlobExpander).
+ * {@link GlobPattern} supports them (GlobExpander). Throws ShellError if there are too many results.
  */
 export function expandGlobBraces(pattern: string): string[] {
   const done: string[] = [];
@@ -19,6 +22,8 @@ export function expandGlobBraces(pattern: string): string[] {
     const suffix = text.slice(end);
     for (const middle of [...alternatives].reverse())
       waiting.push({ text: prefix + middle + suffix, from: prefix.length });
+    if (done.length + waiting.length > MAX_PATTERNS)
+      throw new ShellError(`Illegal file pattern: its braces expand to more than ${MAX_PATTERNS} paths. Use wildcards`);
   }
   return done;
 }

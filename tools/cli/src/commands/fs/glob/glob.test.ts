@@ -8,9 +8,9 @@ const matches = (glob: string, name: string): boolean => new GlobPattern(glob).m
 
 test('one component with wildcards matches the same names as in Hadoop (GlobPattern)', () => {
   for (const [glob, good, bad] of [
-    ['*', ['', 'a', '.hidden', 'a b'], []],
+    ['*', ['', 'a', '.hidden', 'a b', 'a\nb'], []],
     ['a*b', ['ab', 'axxb', 'a*b'], ['a', 'abc']],
-    ['a?c', ['abc', 'aüc', 'a?c'], ['ac', 'abbc']],
+    ['a?c', ['abc', 'aüc', 'a😀c', 'a?c'], ['ac', 'abbc']],
     ['[a-c]x', ['ax', 'cx'], ['dx', 'x']],
     ['[^a-c]x', ['dx'], ['ax']],
     ['[!a-c]x', ['dx', '!x'], ['bx']],
@@ -35,8 +35,8 @@ test('names without wildcards are not patterns', () => {
   for (const wild of ['*', 'a?', '[a]', '{a,b}']) assert.equal(new GlobPattern(wild).isWild, true, wild);
 });
 
-test('unclosed groups are refused', () => {
-  for (const bad of ['[a', '{a', 'a\\', '[a[b]']) assert.throws(() => new GlobPattern(bad), ShellError, bad);
+test('unclosed groups and reversed ranges are refused', () => {
+  for (const bad of ['[a', '{a', 'a\\', '[a[b]', '[z-a]']) assert.throws(() => new GlobPattern(bad), ShellError, bad);
 });
 
 test('groups with a slash are expanded, and others stay (GlobExpander)', () => {
@@ -53,4 +53,15 @@ test('groups with a slash are expanded, and others stay (GlobExpander)', () => {
   ] as const) {
     assert.deepEqual(expandGlobBraces(text), expanded, text);
   }
+});
+
+test('a name that would make a backtracking matcher run for years is decided', () => {
+  const glob = `${'*-'.repeat(20)}*.log`;
+  assert.equal(matches(glob, '-'.repeat(255)), false);
+  assert.equal(matches(glob, `${'-'.repeat(251)}.log`), true);
+});
+
+test('the expansion of braces has a limit', () => {
+  assert.equal(expandGlobBraces('{a/,b/}'.repeat(10)).length, 1024);
+  assert.throws(() => expandGlobBraces('{a/,b/}'.repeat(40)), /more than 100000 paths/);
 });

@@ -1,24 +1,25 @@
+import { RE2JS, RE2JSSyntaxException } from 're2js';
 import { ShellError } from '../framework/errors.js';
 
-/** One component of a path with wildcards, by the rules of Hadoop's GlobPattern. */
+/** One component of a path with wildcards, by the rules of Hadoop's GlobPattern. A match takes linear time. */
 export class GlobPattern {
   /** False for a component without wildcards. */
   readonly isWild: boolean;
-  private readonly expression: RegExp;
+  private readonly expression: RE2JS;
 
   constructor(glob: string) {
     const translated = translate(glob);
     this.isWild = translated.isWild;
     try {
-      this.expression = new RegExp(`^(?:${translated.source})$`, 'su');
-    } catch {
-      // Everything else is escaped, so only a range like `z-a` can be wrong.
-      throw new ShellError(patternError('invalid character class range', glob));
+      this.expression = RE2JS.compile(translated.source, RE2JS.DOTALL);
+    } catch (error) {
+      if (!(error instanceof RE2JSSyntaxException)) throw error;
+      throw new ShellError(patternError(error.getDescription(), glob));
     }
   }
 
   matches(name: string): boolean {
-    return this.expression.test(name);
+    return this.expression.matches(name);
   }
 }
 
