@@ -4,30 +4,36 @@ import type { ByteSink, ByteSource } from '../contract.js';
 import { translateLocalFsError } from './errors.js';
 
 const PIECE_BYTES = 1024 * 1024;
+/** PERF: buffers grow with the file. Whole pieces for each small file would cause frequent full garbage collections. */
+const FIRST_PIECE_BYTES = 16 * 1024;
+const NO_BYTES = Buffer.alloc(0);
 
-/** Reads a local file. While one piece is processed, the next one is read into a second buffer. */
+/** Reads a local file, a pipe or a device. While one piece is processed, the next one is read into a second buffer. */
 export class LocalFileSource implements ByteSource {
   private readonly file: FileHandle;
   private readonly path: string;
-  private position: number;
-  private readonly end: number;
+  /** Null for a read from the start, because a pipe has no positions. */
+  private position: number | null;
+  private remainingBytes: number;
   private closed = false;
 
   constructor(file: FileHandle, path: string, fromByte: number, lengthBytes: number) {
     this.file = file;
     this.path = path;
-    this.position = fromByte;
-    this.end = fromByte + lengthBytes;
+    this.position = fromByte === 0 ? null : fromByte;
+    this.remainingBytes = lengthBytes;
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array, void> {
-    let current = Buffer.allocUnsafeSlow(PIECE_BYTES);
-    let other = Buffer.allocUnsafeSlow(PIECE_BYTES);
+    let current = Buffer.allocUnsafeSlow(FIRST_PIECE_BYTES);
+    let other = Buffer.allocUnsafeSlow(FIRST_PIECE_BYTES);
     let reading = this.fill(current);
     try {
       for (;;) {
         const length = await reading;
         if (length === 0) return;
+        if (length === current.length && other.length < PIECE_BYTES)
+          other = Buffer.allocUnsafeSlow(Math.min(PIECE_BYTES, 4 * length));
         reading = this.fill(other);
         yield current.subarray(0, length);
         [current, other] = [other, current];
@@ -45,11 +51,12 @@ export class LocalFileSource implements ByteSource {
   }
 
   private async fill(buffer: Buffer): Promise<number> {
-    const wanted = Math.min(buffer.length, this.end - this.position);
+    const wanted = Math.min(buffer.length, this.remainingBytes);
     if (wanted <= 0) return 0;
     try {
       const { bytesRead } = await this.file.read(buffer, 0, wanted, this.position);
-      this.position += bytesRead;
+      if (this.position !== null) this.position += bytesRead;
+      this.remainingBytes -= bytesRead;
       return bytesRead;
     } catch (error) {
       throw translateLocalFsError(error, this.path);
@@ -63,8 +70,8 @@ export class LocalFileSink implements ByteSink {
   private readonly path: string;
   private readonly durable: boolean;
   private readonly checksums: ChecksumFile | undefined;
-  private buffer = Buffer.allocUnsafeSlow(PIECE_BYTES);
-  private other = Buffer.allocUnsafeSlow(PIECE_BYTES);
+  private buffer = NO_BYTES;
+  private other = NO_BYTES;
   private filled = 0;
   private writing: Promise<unknown> = Promise.resolve();
   private closed = false;
@@ -79,6 +86,7 @@ export class LocalFileSink implements ByteSink {
   async write(chunk: Uint8Array): Promise<void> {
     for (let at = 0; at < chunk.length;) {
       const length = Math.min(chunk.length - at, PIECE_BYTES - this.filled);
+      if (this.filled + length > this.buffer.length) this.grow(this.filled + length);
       this.buffer.set(length === chunk.length ? chunk : chunk.subarray(at, at + length), this.filled);
       this.filled += length;
       at += length;
@@ -108,6 +116,12 @@ export class LocalFileSink implements ByteSink {
     await this.writing.catch(() => undefined);
     await this.checksums?.close();
     await this.file.close();
+  }
+
+  private grow(neededBytes: number): void {
+    const larger = Buffer.allocUnsafeSlow(Math.min(PIECE_BYTES, Math.max(neededBytes, 4 * this.buffer.length)));
+    this.buffer.copy(larger, 0, 0, this.filled);
+    this.buffer = larger;
   }
 
   /** Waits until the previous buffer is written, and then starts to write this one. */
