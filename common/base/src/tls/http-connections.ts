@@ -8,7 +8,7 @@ import type { CertificateWatcher } from './certificate-watcher.js';
 import { isIssuedBy } from './issuers.js';
 import { passwordOf } from './passwords.js';
 import { ReplaceableFiles } from './replaceable-files.js';
-import { prepareTrustStore, trustedCertificatesOf } from './trust-store.js';
+import { prepareTrustStore, trustAnchors, trustedCertificatesOf } from './trust-store.js';
 
 const NO_BODY = [204, 205, 304];
 
@@ -60,7 +60,9 @@ export class HttpConnections {
     if (current !== undefined && current.own === own && current.trusted === trusted) return current.agent;
     const more = [...(own === undefined ? [] : [String(own.ca)]), ...(trusted ?? [])];
     const agent = httpsAgent({
-      secureContext: createSecureContext(more.length === 0 ? {} : { ...own, ca: [...more, ...rootCertificates] }),
+      secureContext: createSecureContext(
+        more.length === 0 ? {} : { ...own, ...trustAnchors([...more, ...rootCertificates]) },
+      ),
       checkServerIdentity: (host, peer) =>
         own !== undefined && isIssuedBy(peer, String(own.ca)) ? undefined : checkServerIdentity(host, peer),
     });

@@ -17,4 +17,4 @@ export { HttpConnections, trustStorePassword } from './http-connections.js';
 export { findAuthority, isIssuedBy } from './issuers.js';
 export { encodeJksTrustStore } from './jks.js';
 export { passwordOf } from './passwords.js';
-export { trustedCertificatesOf } from './trust-store.js';
+export { trustAnchors, trustedCertificatesOf } from './trust-store.js';

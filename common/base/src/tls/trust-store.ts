@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
+import type { SecureContextOptions } from 'node:tls';
 import { Worker } from 'node:worker_threads';
 import { LruCache } from '../collections/index.js';
 import { certificatesInJks, isJks } from './jks.js';
@@ -101,4 +102,9 @@ function decodePkcs12(
   // node-forge decodes only RSA certificates, and leaves the others as ASN.1.
   const encoded = bags.map((bag) => asn1.toDer(bag.cert ? pki.certificateToAsn1(bag.cert) : bag.asn1).getBytes());
   return encoded.map((body) => pem.encode({ type: 'CERTIFICATE', body }));
+}
+
+/** The options of TLS that trust these certificates. As in Java, each is an anchor, whether or not it is self-signed. */
+export function trustAnchors(certificates: string[]): Pick<SecureContextOptions, 'ca' | 'allowPartialTrustChain'> {
+  return { ca: certificates, allowPartialTrustChain: true };
 }

@@ -11,7 +11,7 @@ import {
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { connectTcp, connectTls } from '@rfs/base/network';
-import { passwordOf, trustedCertificatesOf } from '@rfs/base/tls';
+import { passwordOf, trustAnchors, trustedCertificatesOf } from '@rfs/base/tls';
 import type { Entry } from 'ldapts';
 import { failure } from '../exceptions/index.js';
 import type { GroupLookup } from './group-lookup.js';
@@ -75,7 +75,7 @@ async function request(config: Config, address: string, user: string): Promise<s
     timeout: Math.min(MAX_TIMEOUT_MS, config.get(options.ldapReadTimeoutMs)),
     createConnection: ((port: number, host: string) => connectTcp({ host, port })) as typeof connect,
     createSecureConnection: ((port: number, host: string) =>
-      connectTls({ host, port }, { ca })) as typeof connectSecurely,
+      connectTls({ host, port }, ca === undefined ? {} : trustAnchors(ca))) as typeof connectSecurely,
   });
   const search: LdapSearch = async (base, filter, attributes) => {
     if (!client.isConnected) throw new Error('the server has closed the connection');
