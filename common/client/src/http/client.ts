@@ -3,7 +3,7 @@ import { type Address, type Config, httpSchemeOf } from '@rfs/base/config';
 import { type Failure, type FailureError, isFailure } from '@rfs/base/failure';
 import { HttpConnections } from '@rfs/base/tls';
 import { refusalError } from '@rfs/protocol/exceptions';
-import type { KerberosLogin } from '@rfs/protocol/kerberos';
+import { httpServicePrincipal, type KerberosLogin } from '@rfs/protocol/kerberos';
 import type { Credentials } from '@rfs/protocol/rpc';
 import { tokenUrlString } from '@rfs/protocol/tokens';
 import { namenodesOf, nameserviceOf } from '../namenodes/index.js';
@@ -75,18 +75,21 @@ export class HttpClient {
     if (cookie === undefined) url.searchParams.set('user.name', realUser ?? user);
     else headers.set('cookie', cookie);
     const first = await send();
-    const wantsTicket = first.status === 401 && /^negotiate\b/i.test(first.headers.get('www-authenticate') ?? '');
+    // Ranger Admin sends no challenge if it has lost the session of a valid cookie.
+    const wantsTicket =
+      first.status === 401 &&
+      (cookie !== undefined || /^negotiate\b/i.test(first.headers.get('www-authenticate') ?? ''));
     const login = wantsTicket ? this.options.credentials?.kerberos() : undefined;
     if (login === undefined) return first;
     await first.body?.cancel();
     if (isFailure(login)) throw accessDenied(login);
     url.searchParams.delete('user.name');
     headers.delete('cookie');
-    const service = `HTTP/${url.hostname}`;
+    const service = httpServicePrincipal(url.hostname);
     const sendTicket = async (): Promise<Response> => {
       headers.set('authorization', `Negotiate ${await spnegoToken(login, service)}`);
       const response = await send();
-      const given = loginCookieOf(response);
+      const given = loginCookiesOf(response);
       if (given !== undefined) this.cookies.set(url.origin, given);
       return response;
     };
@@ -133,14 +136,14 @@ function accessDenied({ message }: Failure): FailureError {
   return refusalError('AccessControlException', message);
 }
 
-function loginCookieOf({ headers }: Response): string | undefined {
-  return headers
-    .getSetCookie()
-    .findLast((each) => each.startsWith('hadoop.auth="'))
-    ?.split(';')[0];
+/** The cookies of a successful login, as a request sends them. Ranger Admin needs its session's besides `hadoop.auth`. */
+function loginCookiesOf({ headers }: Response): string | undefined {
+  const pairs = headers.getSetCookie().map((each) => each.split(';', 1)[0]!);
+  const newest = new Map(pairs.map((pair) => [pair.split('=', 1)[0], pair]));
+  return newest.get('hadoop.auth')?.startsWith('hadoop.auth="') ? [...newest.values()].join('; ') : undefined;
 }
 
 /** Hadoop responds with 403 both to a bad ticket and to a denied request, but gives a cookie only for a good ticket. */
 function isTicketRefused(response: Response): boolean {
-  return [401, 403].includes(response.status) && loginCookieOf(response) === undefined;
+  return [401, 403].includes(response.status) && loginCookiesOf(response) === undefined;
 }

@@ -1,6 +1,7 @@
 export type { GssContext } from './context.js';
 export {
   acceptorFromKeytab,
+  httpServicePrincipal,
   type KerberosAcceptor,
   type KerberosLogin,
   loginFromKeytab,

@@ -5,6 +5,8 @@ type Library = ReturnType<Koffi['load']>;
 const FUNCTIONS = {
   get_default_realm: ['int', '_Out_ void **'],
   free_default_realm: ['void', 'void *'],
+  get_host_realm: ['int', 'const char *, _Out_ void **'],
+  free_host_realm: ['int', 'void *'],
   parse_name: ['int', 'const char *, _Out_ void **'],
   free_principal: ['void', 'void *'],
   cc_default: ['int', '_Out_ void **'],
@@ -51,6 +53,15 @@ export class Krb5 {
     return this.inScope(undefined, ({ open }) => {
       const realm = open('get_default_realm', 'free_default_realm');
       return realm ? (this.koffi.decode(realm, 'char', -1) as string) : undefined;
+    });
+  }
+
+  /** The realm of a host in `[domain_realm]` of krb5.conf; undefined if it has none there. */
+  realmOfHost(host: string): string | undefined {
+    return this.inScope(undefined, ({ open }) => {
+      const realms = open('get_host_realm', 'free_host_realm', host);
+      // Without an entry, the first realm is the empty name that asks the KDC for a referral.
+      return (realms && (this.koffi.decode(realms, 'const char *') as string | null)) || undefined;
     });
   }
 

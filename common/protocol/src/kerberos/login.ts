@@ -99,6 +99,12 @@ export function defaultRealm(): string | undefined {
   return knownRealm;
 }
 
+/** The principal of a web server, in the realm that `[domain_realm]` gives its host (KerberosUtil.getServicePrincipal). */
+export function httpServicePrincipal(host: string): string {
+  const realm = Gssapi.load().krb5.realmOfHost(host);
+  return realm === undefined ? `HTTP/${host}` : `HTTP/${host}@${realm}`;
+}
+
 function keysOf(gss: Gssapi, principal: string, keytab: string): GssHandle {
   const name = principal === '*' ? null : gss.importName(principal);
   if (name === null && principal !== '*') {
