@@ -24,6 +24,8 @@ RUN npm run --if-present postinstall && node -e 'require(`./common/base/native/r
 FROM $BASE
 # For Kerberos.
 RUN apt-get update && apt-get install -y --no-install-recommends libgssapi-krb5-2 && rm -r /var/lib/apt/lists
+# A server records each accepted ticket. The library's default, /var/tmp, is not writable on a read-only root file system.
+ENV KRB5RCACHEDIR=/tmp
 COPY --from=build /rfs /rfs
 # The first start keeps the compiled code, so the others are quicker.
 RUN ln -s /rfs/tools/rfs/bin/rfs.js /usr/local/bin/rfs && rfs up -- rfs fs -ls / \
