@@ -24,7 +24,8 @@ export interface RecoveryPlan<T> {
  *   be too short if an earlier recovery found no better ones and was interrupted before its end. So a newer stamp does not
  *   win. (HDFS can never recover a block whose finalized replicas have different lengths.)
  * - Otherwise replicas that were being written decide. They are truncated to the shortest one, since each has all
- *   acknowledged data.
+ *   acknowledged data. But a snapshot may have recorded more bytes from a later datanode of the pipeline. Then shorter
+ *   replicas do not take part.
  * - If none was being written, the replicas from before a restart count too. A power loss or a failed file system may have
  *   cut any of them, also a finalized one, so the longest decides. (HDFS truncates them to the shortest, and so loses data that others
  *   still have.)
@@ -54,7 +55,9 @@ export function planRecovery<T extends { readonly info: ReplicaRecoveryInfo }>(
   const lengthsOf = (some: readonly T[]) => some.map(lengthOf);
   const agreedBytes = () => {
     if (written.length === 0) return maxOf(lengthsOf(eligible));
-    return finalized.length > 0 ? maxOf(lengthsOf(finalized)) : minOf(lengthsOf(written));
+    if (finalized.length > 0) return maxOf(lengthsOf(finalized));
+    const withRecorded = lengthsOf(written).filter((bytes) => bytes >= recordedBytes);
+    return minOf(withRecorded.length > 0 ? withRecorded : lengthsOf(written));
   };
   const lengthBytes = truncateTo ?? agreedBytes();
   return { participants: eligible.filter((each) => lengthOf(each) >= lengthBytes), lengthBytes };

@@ -237,6 +237,14 @@ test('block recovery uses finalized replicas first, then RBW replicas, then RWR 
   assert.deepEqual(planRecovery([forged, finalized], 6), { participants: [finalized], lengthBytes: 6 });
 });
 
+test('a recovery keeps the length that a snapshot has recorded, if a replica has it', () => {
+  const [short, long, longest] = [candidate('RBW', 248), candidate('RBW', 272), candidate('RBW', 300)];
+  const planFor = (recordedBytes: number) => planRecovery([short, long, longest], undefined, recordedBytes);
+  assert.deepEqual(planFor(272), { participants: [long, longest], lengthBytes: 272 });
+  for (const recordedBytes of [248, 301])
+    assert.deepEqual(planFor(recordedBytes), { participants: [short, long, longest], lengthBytes: 248 });
+});
+
 test('after a recovery that was interrupted at its end, the next one loses neither replicas nor data', () => {
   const renewed = candidate('FINALIZED', 10, 1002);
   const others = [candidate('FINALIZED', 10), candidate('RBW', 10)];

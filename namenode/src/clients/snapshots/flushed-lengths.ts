@@ -35,6 +35,8 @@ export type FlushedBlocks = NonNullable<CommandMessage<typeof CommandKind.CREATE
 interface OpenBlock {
   readonly inodeId: number;
   readonly block: BlockRef;
+  /** The uuids of its datanodes, from the first of the pipeline to the last. */
+  readonly pipeline: readonly string[];
 }
 
 interface Deps {
@@ -46,6 +48,20 @@ interface Deps {
   /** The namenode's own user. */
   readonly user: string;
   readonly ask: AskBlockLength;
+}
+
+/**
+ * The order of the pipeline, with other and silent datanodes last. A datanode acknowledges only what those after it have
+ * written, so a later one may have bytes that an earlier one lacks and that a recovery drops.
+ */
+export function inQueryOrder<T extends { readonly uuid: string; readonly isSilent: boolean }>(
+  datanodes: readonly T[],
+  pipeline: readonly string[],
+): T[] {
+  const placeOf = ({ uuid }: T): number => (pipeline.includes(uuid) ? pipeline.indexOf(uuid) : pipeline.length);
+  return datanodes.toSorted(
+    (one, other) => Number(one.isSilent) - Number(other.isSilent) || placeOf(one) - placeOf(other),
+  );
 }
 
 /** Finds out what writers have flushed, so that a snapshot has it. `hflush` does not tell the namenode. */
@@ -66,7 +82,7 @@ export class FlushedLengthCollector {
         if (file?.last === undefined || isStriped(file.redundancy)) continue;
         const { state } = file.last;
         if (state === StoredBlockState.UNDER_CONSTRUCTION || state === StoredBlockState.UNDER_RECOVERY)
-          found.push({ inodeId, block: file.last });
+          found.push({ inodeId, block: file.last, pipeline: file.expected.map(({ datanodeUuid }) => datanodeUuid) });
       }
       yield;
     }
@@ -97,7 +113,7 @@ export class FlushedLengthCollector {
       const each = waiting.pop();
       if (each === undefined) return;
       const { inodeId, block } = each;
-      this.ask(block, (lengthBytes) => {
+      this.ask(each, (lengthBytes) => {
         if (unanswered === 0) return;
         if (lengthBytes instanceof Error) cause = lengthBytes.message;
         else {
@@ -113,15 +129,12 @@ export class FlushedLengthCollector {
     else for (let i = 0; i < CONCURRENT_QUERIES; i++) askNext();
   }
 
-  private ask(block: BlockRef, done: Parameters<AskBlockLength>[1]): void {
+  private ask({ block, pipeline }: OpenBlock, done: Parameters<AskBlockLength>[1]): void {
     const { machine, blocks, blockTokens, user, ask } = this.deps;
     const poolId = machine.identity?.blockPoolId ?? '';
     const b = { poolId, blockId: block.id, generationStamp: block.stamp, numBytes: block.lengthBytes };
-    const locs = blocks
-      .recoveryLocations(block.id)
-      .map(({ storage }) => storage.datanode)
-      .sort((one, other) => Number(one.isSilent) - Number(other.isSilent))
-      .map((datanode) => ({ id: datanodeIdMessage(datanode.registration) }));
+    const datanodes = blocks.recoveryLocations(block.id).map(({ storage }) => storage.datanode);
+    const locs = inQueryOrder(datanodes, pipeline).map(({ registration }) => ({ id: datanodeIdMessage(registration) }));
     ask(
       { b, blockToken: blockTokens.source({ user, realUser: undefined }, ['read'])(b, block.lengthBytes), locs },
       done,
