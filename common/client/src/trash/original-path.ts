@@ -5,6 +5,11 @@ const IN_CHECKPOINT = /^(.*?\/\.Trash(?:\/[^/]+)??\/(?:Current|\d{10,12}(?:-\d+)
 /** The time in ms that `moveToTrash` appends to a name that is in use. */
 const APPENDED_TIME = /(?<=.)\d{13}$/s;
 
+/** A name without the time that a move to the trash may have appended. */
+export function withoutTrashTime(name: string): string {
+  return name.replace(APPENDED_TIME, '');
+}
+
 /** True for an entry at any depth below `Current` or another checkpoint of a trash. */
 export function isInTrashCheckpoint(path: string): boolean {
   return IN_CHECKPOINT.test(path);
@@ -22,7 +27,7 @@ export async function originalPathOf(
   if (checkpoint === undefined || inside === undefined) return undefined;
   let [directory, original] = [checkpoint, ''];
   for (const name of inside.split('/')) {
-    const plain = name.replace(APPENDED_TIME, '');
+    const plain = withoutTrashTime(name);
     const wasInUse = plain !== name && (await files.status(`${directory}/${plain}`)) !== undefined;
     original += `/${wasInUse ? plain : name}`;
     directory += `/${name}`;

@@ -1,12 +1,10 @@
 import { pushAll } from '@rfs/base/collections';
 import { trashCheckpointTime } from '@rfs/base/java-text';
 import type { FileStatus } from '@rfs/client/dfs';
+import { withoutTrashTime } from '@rfs/client/trash';
 import { isAccessAllowed, listIfAllowed } from '../filesystems/access.js';
 import type { ShellFileSystem } from '../filesystems/contract.js';
 import { baseName, joinPath, parentOf } from '../model/path.js';
-
-/** The time in ms that a move to the trash appends to a name which is taken there (TrashPolicyDefault). */
-const TIME_SUFFIX = /^\d{13}$/;
 
 /** An entry in a trash. */
 export interface TrashCopy {
@@ -88,9 +86,7 @@ async function childrenNamed(files: ShellFileSystem, parent: TrashCopy, name: st
   // A move changes the modification time of the directory that it moves into, and of none below.
   const movedByMs = Math.max(parent.movedByMs, parent.status.modifiedMs);
   return children
-    .filter(
-      (each) => each.path === path || (each.path.startsWith(path) && TIME_SUFFIX.test(each.path.slice(path.length))),
-    )
+    .filter((each) => each.path === path || withoutTrashTime(baseName(each.path)) === name)
     .map((status) => ({ status, movedByMs }))
     .reverse();
 }
