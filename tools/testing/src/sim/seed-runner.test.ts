@@ -48,6 +48,7 @@ test('a timed run begins with a new seed, and refuses bad flags', () => {
   assert.throws(() => selectSeeds({ minutes: 'ten' }), /not a positive number/);
   assert.throws(() => parseCommandLine(['--minutes', '1', '--runs', '2']), /exclude each other/);
   assert.throws(() => parseCommandLine(['--runs', 'ten']), /--runs ten is not a whole number/);
+  assert.throws(() => parseCommandLine(['--runs', '0']), /would run nothing/);
 });
 
 test('the command that repeats a run has its options', () => {
