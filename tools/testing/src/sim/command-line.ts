@@ -90,11 +90,16 @@ export function parseCommandLine(args?: string[]): SimCommand {
     ['real', 'modelled'],
     ['minutes', 'runs'],
     ['minutes', 'bug'],
+    ...[...Object.keys(NUMBERS), ...SWITCHES]
+      .filter((flag) => flag !== 'starts')
+      .map((flag) => ['starts', flag] as const),
   ] as const)
     if (one in values && other in values) throw new Error(`--${one} and --${other} exclude each other`);
   for (const flag of [...Object.keys(NUMBERS), 'seed', 'runs'])
-    if (!/^\d+$/.test(String(values[flag] ?? 0))) throw new Error(`--${flag} ${values[flag]} is not a whole number`);
-  if (Number(values.runs) === 0) throw new Error('--runs 0 would run nothing');
+    if (!/^\d{1,15}$/.test(String(values[flag] ?? 0)))
+      throw new Error(`--${flag} ${values[flag]} is not a whole number`);
+  for (const flag of ['runs', 'starts', 'namenodes'])
+    if (Number(values[flag]) === 0) throw new Error(`--${flag} 0 would run nothing`);
   const options = Object.fromEntries([
     ...Object.entries(NUMBERS).flatMap(([flag, option]) => (flag in values ? [[option, Number(values[flag])]] : [])),
     ...SWITCHES.filter((flag) => flag in values).map((flag) => [flag, true]),

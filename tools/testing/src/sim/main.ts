@@ -15,15 +15,20 @@ async function simulate(command: SimCommand): Promise<boolean> {
   const { options, world, log } = command;
   const { drawSimPlan } = await import('./plan.js');
   const { runSimulation } = await import('./simulate.js');
+  const seeds = selectSeeds(command);
+  if (world) {
+    for (let seed = seeds.first; seed < seeds.first + seeds.runs; seed++)
+      print(describeWorld(drawSimPlan({ ...options, seed })));
+    return true;
+  }
   const run = async (seed: number): Promise<string | undefined> => {
     const plan = drawSimPlan({ ...options, seed });
-    if (world || log) print(describeWorld(plan));
-    if (world) return undefined;
+    if (log) print(describeWorld(plan));
     const report = await runSimulation({ ...options, seed }, {}, log ? print : undefined);
     print(lineOf(plan, report));
     return report.violation?.message;
   };
-  return runSeeds(selectSeeds(command), {
+  return runSeeds(seeds, {
     run,
     commandOf: (seed) => `${commandOf({ ...options, seed })} --log`,
     print,
@@ -40,7 +45,7 @@ async function findBugs(part: string, command: SimCommand): Promise<boolean> {
     ({ name, variant }) =>
       (part === 'all' || name.includes(part)) && (real === undefined || real === (variant?.real ?? false)),
   );
-  if (bugs.length === 0) throw new Error(`No planted bug has "${part}" in its name`);
+  if (bugs.length === 0) throw new Error(`No planted bug for these datanodes has "${part}" in its name`);
   let failed = 0;
   for (const bug of bugs) {
     const { isPassed, text } = await findPlantedBug(bug, first, runs, command.log ? print : undefined);

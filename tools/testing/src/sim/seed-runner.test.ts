@@ -49,6 +49,7 @@ test('a timed run begins with a new seed, and refuses bad flags', () => {
   assert.throws(() => parseCommandLine(['--minutes', '1', '--runs', '2']), /exclude each other/);
   assert.throws(() => parseCommandLine(['--runs', 'ten']), /--runs ten is not a whole number/);
   assert.throws(() => parseCommandLine(['--runs', '0']), /would run nothing/);
+  assert.throws(() => parseCommandLine(['--starts', '1', '--backups']), /exclude each other/);
 });
 
 test('the command that repeats a run has its options', () => {

@@ -42,7 +42,7 @@ export async function runSeeds({ first, runs, durationMs }: SeedSelection, deps:
   const beganMs = deps.monotonicMs();
   let [passed, failed] = [0, 0];
   const hasMore = (done: number): boolean =>
-    durationMs === undefined ? done < runs : failed === 0 && deps.monotonicMs() - beganMs < durationMs;
+    durationMs === undefined ? done < runs : done === 0 || (failed === 0 && deps.monotonicMs() - beganMs < durationMs);
   for (let seed = first; hasMore(seed - first); seed++) {
     try {
       const violation = await deps.run(seed);
