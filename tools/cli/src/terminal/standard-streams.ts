@@ -1,6 +1,7 @@
 import { constants, fchmodSync, fstatSync, openSync } from 'node:fs';
 import { Socket } from 'node:net';
 import type { Readable, Writable } from 'node:stream';
+import { refusalError } from '@rfs/protocol/exceptions';
 
 /**
  * The bytes of standard input. It is opened only when it is read, because other processes may read from the same pipe.
@@ -9,6 +10,8 @@ export class StandardInput implements AsyncIterable<Uint8Array> {
   private stream: Readable | undefined;
 
   [Symbol.asyncIterator](): AsyncIterator<Uint8Array> {
+    // Node.js presents a directory as an empty stream, which could replace a file.
+    if (fstatSync(0).isDirectory()) throw refusalError('IOException', 'Standard input is a directory');
     this.stream ??= reopen(0, constants.O_RDONLY) ?? process.stdin;
     return this.stream[Symbol.asyncIterator]();
   }
