@@ -14,7 +14,12 @@ export function addInterDatanodeProtocol(table: ProtocolTable, node: IpcDeps): v
       void respondWithResult(call, async () => {
         const block = blockFromProto(command.block.b);
         checkBlockIdAndStamps(block, command.newGenStamp);
-        const found = await initReplicaRecovery(requireReplicaStore(node), block, command.newGenStamp);
+        const found = await initReplicaRecovery(
+          requireReplicaStore(node),
+          block,
+          command.newGenStamp,
+          command.rfsLacksReplicas,
+        );
         if (found === null) return { replicaFound: false };
         return {
           replicaFound: true,

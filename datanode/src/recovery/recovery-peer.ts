@@ -32,7 +32,12 @@ export class LocalRecoveryPeer implements RecoveryPeer {
   }
 
   init(command: RecoveringBlockProto): Promise<ReplicaRecoveryInfo | null> {
-    return initReplicaRecovery(this.store, blockFromProto(command.block.b), command.newGenStamp);
+    return initReplicaRecovery(
+      this.store,
+      blockFromProto(command.block.b),
+      command.newGenStamp,
+      command.rfsLacksReplicas,
+    );
   }
 
   async update(oldBlock: Block, recoveryId: GenerationStamp, newBlockId: BlockId, newBytes: number): Promise<string> {

@@ -50,6 +50,8 @@ export class UnfinalizedReplica {
   generationStamp: GenerationStamp;
   /** During a recovery: the generation stamp that the replica will get. */
   recoveryId = 0;
+  /** True if that recovery must not keep damaged bytes, because a datanode outside it may have intact ones. */
+  mustBeIntact = false;
   /** The space reserved on the volume for data not yet written. */
   claimedBytes = 0;
   owner: ReplicaOwner | null = null;

@@ -167,6 +167,7 @@ function recoveringBlock(
     ecPolicy: item.group && ecPolicyToProto(item.group.policy),
     blockIndices: item.group && Uint8Array.from(item.group.blockIndices),
     rfsUnregistered: item.unregistered || undefined,
+    rfsLacksReplicas: item.lacksReplicas || undefined,
   };
 }
 

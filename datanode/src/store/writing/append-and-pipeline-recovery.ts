@@ -11,7 +11,7 @@ import { closeReplicaFiles } from '../replica-files.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
 import type { UnfinalizedReplica } from '../unfinalized-replica.js';
-import { findDamage, isFromBeforeRestart } from './doubtful-replicas.js';
+import { findDamage, isFreshlyWritten } from './doubtful-replicas.js';
 import { finalizeRecovered, reportFinalizedReplica } from './finalize.js';
 import { syncReplica } from './fsync.js';
 import { breakHardLinks, unshareDataFile } from './hard-links.js';
@@ -48,8 +48,8 @@ export function openReplicaForAppend(
       throw refusalError('ReplicaNotFoundException', `Cannot append to an unfinalized replica ${formatBlock(block)}`);
     }
     checkLength(view, expectedBytes);
-    // PERF: no datanode has failed yet, and reading the block for each append would make small appends slow.
-    if (await isFromBeforeRestart(store, view)) await checkIntact(locked, view);
+    // PERF: reading the block each time would make frequent appends slow.
+    if (!(await isFreshlyWritten(store, view))) await checkIntact(locked, view);
     return reopen(locked, view, newStamp, block.lengthBytes, owner);
   });
 }

@@ -4,6 +4,7 @@ import { refusalError } from '@rfs/protocol/exceptions';
 import { type Block, formatBlock } from '../block.js';
 import { copyFile, withOpenFile } from '../compress-dedup/data-file.js';
 import { readChecksumFormat, truncateReplica } from '../content/last-chunk.js';
+import type { ReplicaPaths } from '../disk/layout.js';
 import { isOutOfSpace } from '../disk/resource-exhaustion.js';
 import { replicaDiskUsage } from '../disk/space.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
@@ -29,11 +30,13 @@ export interface ReplicaRecoveryInfo {
 /**
  * Stops the writer of a replica and reserves the replica for the recovery `recoveryId`. Returns null when there is no
  * replica (FsDatasetImpl.initReplicaRecoveryImpl), and for a damaged internal block, from which no stripe could be decoded.
+ * @param lacksReplicas true if the recovery has fewer datanodes than the block's replication
  */
 export function initReplicaRecovery(
   store: ReplicaStore,
   block: Block,
   recoveryId: number,
+  lacksReplicas = false,
 ): Promise<ReplicaRecoveryInfo | null> {
   const reserving = store.withoutWriter(block.blockId, async (locked) => {
     const view = store.viewInPool(block);
@@ -69,6 +72,7 @@ export function initReplicaRecovery(
       throw refusalError('RecoveryInProgressException', `rur.getRecoveryID() >= recoveryId = ${recoveryId}, ${text}`);
     }
     open.beginRecovery(recoveryId);
+    open.mustBeIntact = lacksReplicas;
     locked.keepOpen(open);
     return {
       blockId: open.blockId,
@@ -171,10 +175,27 @@ async function shortenFinalized(
   } catch (error) {
     // On a full disk, truncate a plain file in place. A concurrent reader may then get a checksum error, as in HDFS.
     if (!isOutOfSpace(error) || !store.has(replica) || volume.savings.isCompressedOrShared(blockId)) throw error;
+    await requireIntactPrefix(store, replica, await replica.paths(), lengthBytes);
     // The startup scan completes an interrupted truncation only in `rbw`.
     await moveToRbw(locked, replica, stamp);
     await recoverInPlace(locked, replica, stamp, lengthBytes);
   }
+}
+
+/** Throws if a truncate would keep damaged bytes, and its new stamp could supersede the replicas of dead datanodes. */
+async function requireIntactPrefix(
+  store: ReplicaStore,
+  replica: UnfinalizedReplica,
+  paths: ReplicaPaths,
+  lengthBytes: number,
+): Promise<void> {
+  if (!replica.mustBeIntact) return;
+  const intactBytes = await store.runJob('measureIntactPrefix', paths);
+  if (intactBytes >= lengthBytes) return;
+  throw refusalError(
+    'IOException',
+    `Cannot truncate ${replica}: it does not match its checksums from byte ${intactBytes} on`,
+  );
 }
 
 /** The length needed to truncate to `lengthBytes`. It includes the whole last chunk, which must be verified. */
@@ -202,6 +223,7 @@ async function installPrefix(
     const keptBytes = await chunkEnd(store, source, lengthBytes);
     await store.runJob('copyContent', { from: from.data, lengthBytes: source.onDiskBytes, to: data, keptBytes });
     await truncateReplica(store.files, staged, lengthBytes);
+    await requireIntactPrefix(store, source, staged, lengthBytes);
     await installReplicaCopy(locked, copy, 'FINALIZED', staged);
   } catch (error) {
     await store.removeFiles(staged);

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { type TestContext, test } from 'node:test';
+import type { BlockId } from '@rfs/base/ids';
+import type { VirtualClock } from '@rfs/base/system';
 import { blockGroupId } from '@rfs/protocol/erasure-coding';
 import type { ReplicaPaths } from '../disk/layout.js';
 import { META_HEADER_BYTES } from '../disk/meta-header.js';
@@ -13,7 +15,7 @@ import {
   TestReplicaWriter,
 } from '../store.fixture.js';
 import { openReplicaForAppend, recoverAppend, recoverClose } from './append-and-pipeline-recovery.js';
-import { initReplicaRecovery } from './block-recovery.js';
+import { initReplicaRecovery, updateReplicaUnderRecovery } from './block-recovery.js';
 
 /** Whole chunks, because an append verifies a partial one anyway. */
 const DATA = seededBytes(2048);
@@ -61,6 +63,29 @@ for (const [what, lose] of Object.entries(LOSSES)) {
     }
   });
 }
+
+const flipByte1000: Loss = ({ data }) => fs.writeFileSync(data, Buffer.from(DATA).fill(~DATA[1000]!, 1000, 1001));
+
+test('while a block lacks replicas, a truncate keeps no damaged bytes, also in a copy', async (t) => {
+  for (const newBlockId of [BLOCK.blockId, 2 as BlockId]) {
+    const store = await storeWith(t, flipByte1000, 5000);
+    await initReplicaRecovery(store, BLOCK, NEW_STAMP, true);
+    const truncate = (lengthBytes: number) =>
+      updateReplicaUnderRecovery(store, BLOCK, NEW_STAMP, newBlockId, lengthBytes);
+    await assert.rejects(truncate(1600), /does not match its checksums from byte 512 on/);
+    assert.equal(store.view(BLOCK.blockId)?.generationStamp, 1001);
+    assert.equal(store.view(2 as BlockId), null);
+    await truncate(500);
+    assert.equal(store.view(newBlockId)?.generationStamp, NEW_STAMP);
+  }
+});
+
+test('an append verifies a replica that was written more than a minute ago', async (t) => {
+  const store = await storeWith(t, flipByte1000, 5000);
+  (store.clock as VirtualClock).advance(66_000);
+  const appending = openReplicaForAppend(store, BLOCK, NEW_STAMP, DATA.length, new TestReplicaWriter());
+  await assert.rejects(appending, /Corrupted replica/);
+});
 
 test('an intact replica from before a restart can be appended to', async (t) => {
   const store = await storeAfterRestart(t);

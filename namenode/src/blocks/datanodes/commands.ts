@@ -11,6 +11,8 @@ export interface BlockRecoveryItem {
   readonly locations: readonly DatanodeStorageInfo[];
   /** See `ExpectedLocations`. */
   readonly unregistered: number;
+  /** True for a truncate of a block with fewer locations than its replication. */
+  readonly lacksReplicas: boolean;
   /** For a block group: its policy, and the internal block at each location. */
   readonly group: { readonly policy: ErasureCodingPolicy; readonly blockIndices: readonly number[] } | undefined;
   /** The block after a truncate. Its length is the new one, and its id may be different (copy on truncate). */

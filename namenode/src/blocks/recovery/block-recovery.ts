@@ -216,6 +216,7 @@ export class BlockRecovery {
         newStamp: recovery.newStamp,
         locations,
         unregistered: recovery.unregistered,
+        lacksReplicas: recovery.truncateTo !== undefined && locations.length < map.replicationOf(slot),
         group: policy && { policy, blockIndices: requested.map(({ blockIndex }) => blockIndex) },
         truncateTo: recovery.truncateTo,
       });
