@@ -94,7 +94,11 @@ test('a truncation does not change the file whose pages may wait in sockets', as
 
 test('a truncation also works without space for a copy', async (t) => {
   const node = await nodeWithBlock(t);
-  t.mock.method(node.store, 'runJob', () => Promise.reject(Object.assign(new Error('full'), { code: 'ENOSPC' })));
+  const full = Object.assign(new Error('full'), { code: 'ENOSPC' });
+  const runJob = node.store.runJob.bind(node.store);
+  const withoutCopies: typeof runJob = (name, input) =>
+    name === 'copyContent' ? Promise.reject(full) : runJob(name, input);
+  t.mock.method(node.store, 'runJob', withoutCopies);
   await truncate(node, 5000);
   assert.deepEqual((await readTestBlock(client, node.port, testBlock(1, 1002), 0, 5000)).data, data.subarray(0, 5000));
 });
