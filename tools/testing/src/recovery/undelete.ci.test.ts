@@ -49,7 +49,10 @@ test('the commands of the guide bring back what was deleted, and purge it', asyn
     (await Array.fromAsync(client.deleted.list('/'))).some(({ lengthBytes }) => lengthBytes === 7),
   );
   open.abort();
-  assert.match((await runRfsInProcess(['doctor'], environment)).out, /Deleted files take 7 \(7 B\)/);
+  // The recovery records the length first. The block is reserved until its replica has been reported.
+  await until('the deleted file takes only its bytes', async () =>
+    (await runRfsInProcess(['doctor'], environment)).out.includes('Deleted files take 7 (7 B)'),
+  );
 
   await client.delete('/warehouse', true);
   assert.match((await runRfsInProcess(['doctor'], environment)).out, /undeleted for 1 day. Deleted files take [1-9]/);
