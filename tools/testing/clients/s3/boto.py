@@ -149,5 +149,5 @@ rfs("s3", "key", "revoke", bobs["accessKey"])
 until("a revoked key is refused", lambda: refusal(bob.list_objects_v2) == "InvalidAccessKeyId")
 same("it is no longer listed", json.loads(rfs("s3", "key", "list", "bob", "--json")), [])
 alice.delete_objects(Bucket="sales", Delete={"Objects": [{"Key": key} for key in keys()]})
-same("DeleteObjects leaves only the directory of the mapped bucket",
-     (keys(), keys(Delimiter="/"), refusal(alice.head_bucket, Bucket="mapped")), ([], ["deep/"], None))
+same("DeleteObjects leaves the directory of the mapped bucket, which makes no prefix",
+     (keys(), keys(Delimiter="/"), refusal(alice.head_bucket, Bucket="mapped")), ([], [], None))
