@@ -80,6 +80,16 @@ for (const [how, happen] of Object.entries({
   });
 }
 
+test('when a repair fails on the only datanode of the other rack, the copy stays in the same rack', () => {
+  const cluster = new BlockManagerHarness({ redundancyIntervalMs: 0 }).start(3, 2);
+  for (const i of [0, 1, 2]) cluster.register(i, { pulls: true });
+  cluster.lead().write(1, 2, 0, 1);
+  damage(cluster, 1);
+  assert.deepEqual(orders(cluster), ['1 pulls from 0']);
+  fail(cluster, 1);
+  assert.deepEqual(orders(cluster), ['copy to 2']);
+});
+
 test('a repair does not wait for a datanode that has gone silent', () => {
   const cluster = clusterOf(4, [0, 1, 2]);
   damage(cluster, 1);

@@ -8,7 +8,7 @@ import type { DatanodeLiveness } from '../datanodes/liveness.js';
 import type { DatanodeRepairLimiter } from '../datanodes/repair-limiter.js';
 import type { Topology } from '../datanodes/topology.js';
 import { ReconstructionPriority } from '../health/priorities.js';
-import { type BlockMap, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
+import { type BlockMap, isDamagedReplica, REPLICA_RBW, UNUSABLE_REPLICA_MASK } from '../map/block-map.js';
 import type { NamenodeStatus } from '../namenode-status.js';
 import type { Placement, PlacementRequest } from '../placement/index.js';
 import type { DatanodeRepairStatus, HeartbeatReport } from '../types.js';
@@ -105,12 +105,14 @@ export class BlockRepairTasks {
     avoided: readonly Datanode[],
     near: Datanode | undefined,
   ): DatanodeStorageInfo[] | 'busy target' | 'no target' {
-    const { map, placement, status } = this.deps;
+    const { map, placement, status, repairs } = this.deps;
     // A replica that the pipeline has left unfinalized never counts and is not deleted, but rfs's datanodes replace it with a copy.
     const holders = map
       .replicasOf(slot)
       .filter(({ flags, storage }) => (flags & UNUSABLE_REPLICA_MASK) !== REPLICA_RBW || !storage.datanode.isRfs)
       .map(({ storage }) => storage.datanode);
+    // A damaged replica that cannot be repaired in place may occupy the only datanode of the other racks.
+    const isObstructed = repairs.failureCount(slot) > 0 && map.replicasOf(slot).some(isDamagedReplica);
     let isAnyBusy = false;
     const request: PlacementRequest = {
       blockId: map.idOf(slot),
@@ -125,7 +127,7 @@ export class BlockRepairTasks {
       avoidLocalNode: false,
       avoidLocalRack: false,
       striped: map.isGroup(slot),
-      mayExceedRackLimit: avoided.length > 0,
+      mayExceedRackLimit: avoided.length > 0 || isObstructed,
       isAvailable: (datanode) => {
         const hasRoom = this.canReceive(slot, datanode);
         isAnyBusy ||= !hasRoom;
