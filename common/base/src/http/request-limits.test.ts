@@ -25,7 +25,7 @@ async function serve(t: TestContext, maxBufferedBytes?: number) {
     const [request, response] = (await once(server, 'served')) as [IncomingMessage, ServerResponse];
     return { client, request, response, socket: request.socket };
   };
-  return { clock, send };
+  return { clock, send, server };
 }
 
 const put = (announced: number, sent: number): string =>
@@ -87,4 +87,14 @@ test('large pipelined requests close their connection before their number reache
   const { socket } = await send(put(0, 0) + put(10_000, 10_000).repeat(20));
   if (!socket.destroyed) await once(socket, 'close');
   assert.ok(socket.destroyed);
+});
+
+test('a connection serves its next request after a handler has read only a part of a body', async (t) => {
+  const { send, server } = await serve(t);
+  const { client, request, response } = await send(put(1 << 20, 1 << 20));
+  for await (const _ of request.iterator({ destroyOnReturn: false })) break;
+  response.end();
+  client.write(put(0, 0));
+  const [next] = (await once(server, 'served', { signal: AbortSignal.timeout(10_000) })) as [IncomingMessage];
+  assert.equal(next.socket, request.socket);
 });

@@ -118,7 +118,8 @@ function serve(
   response.on('finish', () => {
     if (request.complete) return release();
     startDeadline('discarding');
-    request.once('end', release);
+    // Node.js discards only a body that nobody has begun to read. The next request would wait behind any other.
+    request.once('end', release).resume();
   });
   listener(request, response);
 }

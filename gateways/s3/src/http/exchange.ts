@@ -18,8 +18,6 @@ export interface Reply {
 /** The time budget for waiting on a client. Each KiB transferred restores one second, up to this maximum. */
 const IDLE_TIMEOUT_MS = 60_000;
 const MS_PER_BYTE = 1000 / 1024;
-/** How long the rest of a refused body is discarded, so that the client gets to read the response. */
-const LINGER_MS = 5000;
 /** The keep-alive interval during long operations. Clients time out after 30 to 60 s without a byte. */
 const KEEP_ALIVE_MS = 10_000;
 
@@ -101,7 +99,6 @@ export class HttpExchange {
       response.writeHead(status, { ...headers, 'content-type': 'application/xml', 'content-length': bytes.length });
       response.end(bytes);
     }
-    this.discardBody();
   }
 
   /** Sends the headers only after the first piece is read, so that an unreadable file gets a proper error response. */
@@ -120,13 +117,6 @@ export class HttpExchange {
     }
     if (!response.headersSent) response.writeHead(status, headers);
     response.end();
-  }
-
-  private discardBody(): void {
-    const { request } = this;
-    if (request.complete || request.destroyed) return;
-    const timer = this.clock.setTimer(LINGER_MS, () => request.complete || request.socket.destroy());
-    request.once('close', () => timer.cancel()).resume();
   }
 
   private credit(bytes: number): void {
