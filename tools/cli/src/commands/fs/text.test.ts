@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { deflateSync, gzipSync } from 'node:zlib';
+import avro from 'avsc';
 import { type FsShellRunResult, runFsShellInProcess } from './shell.fixture.js';
 import {
   SAMPLE_BZIP2_AVRO_FILE,
@@ -50,6 +51,25 @@ test('text shows Avro files as the same JSON that Java writes', async () => {
     assert.ok(lines[1]!.endsWith(`"next":{"a.b.Row":${first}}}`));
     assert.match(lines[2]!, /"next":\{"array":\["A"\]\}\}$/);
   }
+});
+
+test('text shows Avro files with the names and defaults that only Java accepts', async () => {
+  const long = (value: number): Buffer => avro.Type.forSchema('long').toBuffer(value);
+  const text = (value: string): Buffer => avro.Type.forSchema('string').toBuffer(value);
+  const fields = [
+    { name: 'größe', type: { type: 'int', logicalType: 'date' }, default: 'none' },
+    { name: '1st_2d_', type: { type: 'enum', name: 'is-on', symbols: ['n/a', 'a.b'] }, aliases: ['a b'] },
+    { name: '__proto__', type: ['is-on', 'null'], default: null },
+    { name: 'a.b', type: { type: 'map', values: { type: 'web-shop.is-on' } } },
+  ];
+  const schema = JSON.stringify({ type: 'record', name: 'Row', namespace: 'web-shop', fields });
+  const record = Buffer.concat([...[5, 1, 0, 0, 1].map(long), text('a_2d_b'), long(0), long(0)]);
+  const sync = Buffer.alloc(16, 7);
+  const header = [Buffer.from('Obj\x01'), long(1), text('avro.schema'), text(schema), long(0), sync];
+  assert.equal(
+    await shown('lenient', Buffer.concat([...header, long(1), long(record.length), record, sync])),
+    '{"größe":5,"1st_2d_":"a.b","__proto__":{"web-shop.is-on":"n/a"},"a.b":{"a_2d_b":"n/a"}}\n',
+  );
 });
 
 test('text decompresses files that are recognized by their first bytes or their name', async () => {

@@ -12,15 +12,64 @@ const EXACT_LONG = avro.types.LongType.__with({
   compare: (a: bigint, b: bigint) => Math.sign(Number(a - b)),
 });
 
+/** A schema in its JSON form, as far as it determines the encoding. */
+type Schema = string | readonly Schema[] | ComplexSchema;
+
+interface ComplexSchema {
+  readonly type: string;
+  readonly name?: string;
+  readonly namespace?: string | null;
+  readonly fields?: readonly { readonly name: string; readonly type: Schema }[];
+  readonly symbols?: readonly string[];
+  readonly items?: Schema;
+  readonly values?: Schema;
+  readonly size?: number;
+}
+
+const COMPLEX_TYPES = ['record', 'error', 'enum', 'array', 'map', 'fixed'];
+
 /** Throws MalformedBytes for an invalid schema. */
 export function parseAvroSchema(schema: string): avro.Type {
-  const typeHook = (each: unknown): avro.Type | undefined =>
-    each === 'long' || (each as { type?: unknown } | null)?.type === 'long' ? EXACT_LONG : undefined;
+  const typeHook = (each: unknown): avro.Type | undefined => (each === 'long' ? EXACT_LONG : undefined);
   try {
-    return avro.Type.forSchema(JSON.parse(schema), { wrapUnions: true, typeHook });
+    return avro.Type.forSchema(lenient(JSON.parse(schema)) as avro.Schema, { wrapUnions: true, typeHook });
   } catch (error) {
     throw new MalformedBytes(`not an Avro schema: ${(error as Error).message}`);
   }
+}
+
+/**
+ * Java checks neither the names nor the defaults of a file's schema (DataFileStream.initialize), but the library does. So
+ * the names are escaped, and everything that a reader does not need is left out.
+ */
+function lenient(schema: Schema): unknown {
+  if (typeof schema === 'string') return escapedFullName(schema);
+  if (!('type' in schema)) return schema.map(lenient);
+  const { type, name, namespace, fields, symbols, items, values, size } = schema;
+  if (!COMPLEX_TYPES.includes(type)) return lenient(type);
+  return {
+    type,
+    size,
+    name: name && escapedFullName(name),
+    namespace: namespace ? escapedFullName(namespace) : (namespace ?? undefined),
+    fields: fields?.map((field) => ({ name: escapedName(field.name), type: lenient(field.type) })),
+    symbols: symbols?.map(escapedName),
+    items: items && lenient(items),
+    values: values && lenient(values),
+  };
+}
+
+/** Replaces each character that a name may not have, and `_`, with its code: `a-b` becomes `a_2d_b`. */
+function escapedName(name: string): string {
+  return name.replace(/^\d|[^A-Za-z\d]/g, (found) => `_${found.charCodeAt(0).toString(16)}_`);
+}
+
+function escapedFullName(name: string): string {
+  return name.split('.').map(escapedName).join('.');
+}
+
+function originalName(name: string): string {
+  return name.replace(/_([\da-f]+)_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
 }
 
 /** The first `count` records of a block, each as Java's JsonEncoder writes it. Throws MalformedBytes. */
@@ -42,9 +91,12 @@ export function* avroRecordsAsJson(type: avro.Type, block: Uint8Array, count: nu
 function jsonOf(type: avro.Type, value: unknown): string {
   if (value === null) return 'null';
   const fields = value as Record<string, unknown>;
-  const member = (name: string, inner: avro.Type): string => `${quoted(name)}:${jsonOf(inner, fields[name])}`;
+  const member = (key: string, inner: avro.Type, name = originalName(key)): string =>
+    `${quoted(name)}:${jsonOf(inner, fields[key])}`;
   if (type instanceof avro.types.RecordType) return `{${type.fields.map((field) => member(field.name, field.type))}}`;
-  if (type instanceof avro.types.MapType) return `{${Object.keys(fields).map((key) => member(key, type.valuesType))}}`;
+  if (type instanceof avro.types.MapType)
+    return `{${Object.keys(fields).map((key) => member(key, type.valuesType, key))}}`;
+  if (type instanceof avro.types.EnumType) return quoted(originalName(value as string));
   if (type instanceof avro.types.ArrayType)
     return `[${(value as unknown[]).map((item) => jsonOf(type.itemsType, item))}]`;
   if (type instanceof avro.types.WrappedUnionType) {
