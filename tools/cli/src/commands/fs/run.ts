@@ -9,10 +9,12 @@ import { clientConfig, takeGenericOptions } from '../../hadoop/index.js';
 import { escapedText, terminatedLines, trustedLines } from '../../terminal/index.js';
 import { FS_COMMANDS_WITH_JSON, fsShellCommands } from './commands/index.js';
 import { FsShellEnvironment } from './environment.js';
+import type { FsShellCommand } from './framework/command.js';
 import { OutputClosed, UsageError } from './framework/errors.js';
 import { OpenWrites } from './framework/open-writes.js';
 import { ShellOutputStream } from './framework/output.js';
 import type { FsShellContext } from './framework/shell.js';
+import { StatusLine } from './framework/status-line.js';
 import { printFsCommandList, printFsCommandUsage, runFsHelp } from './help.js';
 import { openCommandTracer, runWithTracing } from './tracing.js';
 
@@ -37,10 +39,11 @@ export interface FsShellDeps extends Pick<CommandContext, 'environment' | 'worki
 
 /** Runs one command of the shell with the arguments after `rfs fs`. Returns the exit code. */
 export async function runFsShell(args: readonly string[], host: FsShellDeps): Promise<number> {
-  const out = new ShellOutputStream(host.stdout);
-  const err = new ShellOutputStream(host.stderr);
+  const status = new StatusLine(host.stderr);
+  const out = new ShellOutputStream(host.stdout, status);
+  const err = new ShellOutputStream(host.stderr, status);
   try {
-    return await run(args, host, out, err);
+    return await run(args, host, { out, err, status });
   } finally {
     await settle(out);
     await settle(err);
@@ -50,8 +53,7 @@ export async function runFsShell(args: readonly string[], host: FsShellDeps): Pr
 async function run(
   args: readonly string[],
   host: FsShellDeps,
-  out: ShellOutputStream,
-  err: ShellOutputStream,
+  { out, err, status }: Pick<FsShellContext, 'out' | 'err' | 'status'>,
 ): Promise<number> {
   let typed = '';
   let name = '';
@@ -77,11 +79,15 @@ async function run(
     }
     const found = clientConfig(generic, host);
     tracer = openCommandTracer(found.config, host);
-    const printNotice = (text: string): unknown => host.stderr.write(err.isTerminal ? escapedText(text) : text);
+    const printNotice = (text: string): void => {
+      status.erase();
+      host.stderr.write(err.isTerminal ? escapedText(text) : text);
+    };
     environment = new FsShellEnvironment(found, { ...host, printNotice }, tracer);
     const shell: FsShellContext = {
       out,
       err,
+      status,
       stdin: host.stdin,
       systems: environment.systems,
       settings: environment.settings,
@@ -92,7 +98,7 @@ async function run(
     };
     const command = new entry.make(shell, name);
     const running = runWithTracing(tracer, `rfs fs ${typed}`, () => command.run(words));
-    const interrupted = host.interrupted.then(() => discard(shell, running));
+    const interrupted = host.interrupted.then(() => discard(command, running));
     const code = await Promise.race([running, interrupted]);
     return shell.writes.isInterrupted ? await interrupted : code;
   } catch (error) {
@@ -104,10 +110,10 @@ async function run(
 }
 
 /** Deletes or closes incomplete files after the user has stopped the command. */
-async function discard(shell: FsShellContext, running: Promise<number>): Promise<number> {
+async function discard(command: FsShellCommand, running: Promise<number>): Promise<number> {
   // The command fails because its files are being deleted. This error is not shown.
   running.catch(() => undefined);
-  await shell.writes.interrupt();
+  await command.interrupt();
   return INTERRUPTED;
 }
 

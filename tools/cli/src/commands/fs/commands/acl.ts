@@ -25,24 +25,25 @@ export const getfaclCommandInfo: FsCommandInfo = {
 };
 
 export class GetFaclCommand extends FsShellCommand {
+  protected override isBulk = true;
+
   protected override takeOptions(args: string[]): void {
     this.recursive = takeFsOptions(args, { min: 0, flags: ['R'] }).has('R');
     checkOnePath(args);
   }
 
   protected override async process(item: PathItem): Promise<void> {
-    const { out } = this.shell;
     const { owner, group, mode, hasAcl } = item.existing();
-    out.line(`# file: ${item}`);
-    out.line(`# owner: ${owner}`);
-    out.line(`# group: ${group}`);
-    if ((mode & 0o1000) !== 0) out.line(`# flags: --${(mode & 1) === 0 ? 'T' : 't'}`);
+    this.print(`# file: ${item}`);
+    this.print(`# owner: ${owner}`);
+    this.print(`# group: ${group}`);
+    if ((mode & 0o1000) !== 0) this.print(`# flags: --${(mode & 1) === 0 ? 'T' : 't'}`);
     const all = aclFromModeAndEntries(mode, hasAcl ? await aclAndXAttrApiOf(item).aclEntries(item.path) : []);
     for (const scope of [AclScope.ACCESS, AclScope.DEFAULT]) {
       const entries = aclEntriesInScope(all, scope);
-      for (const entry of entries) out.line(formatAclEntry(entry) + effective(entry, entries));
+      for (const entry of entries) this.print(formatAclEntry(entry) + effective(entry, entries));
     }
-    out.line('');
+    this.print('');
   }
 }
 
@@ -74,6 +75,7 @@ const CHANGES = ['b', 'k', 'm', 'x', '-set'] as const;
 type Change = (typeof CHANGES)[number];
 
 export class SetFaclCommand extends FsShellCommand {
+  protected override isBulk = true;
   private change: Change = 'b';
   private entries: AclEntry[] = [];
 

@@ -40,6 +40,7 @@ export const checksumCommandInfo: FsCommandInfo = {
 };
 
 export class ChecksumCommand extends FsShellCommand {
+  protected override isBulk = true;
   private withBlockSize = false;
 
   protected override takeOptions(args: string[]): void {
@@ -52,6 +53,6 @@ export class ChecksumCommand extends FsShellCommand {
     const shown =
       checksum === undefined ? 'NONE' : `${checksum.algorithm}\t${Buffer.from(checksum.bytes).toString('hex')}`;
     const blockSize = this.withBlockSize ? `\tBlockSize=${status.blockSizeBytes}` : '';
-    this.shell.out.line(`${item}\t${shown}${blockSize}`);
+    this.print(`${item}\t${shown}${blockSize}`);
   }
 }

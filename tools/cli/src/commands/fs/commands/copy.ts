@@ -1,7 +1,7 @@
 import type { ByteSink } from '../filesystems/contract.js';
 import { realLocalPath } from '../filesystems/local/files.js';
 import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
-import { CommandWithDestination, type PreservedAttribute } from '../framework/copy.js';
+import { CONCURRENT_COPIES, CommandWithDestination, type PreservedAttribute } from '../framework/copy.js';
 import { PathError, pathIsDirectoryError, ShellError, UsageError } from '../framework/errors.js';
 import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
 import { writeWholeFile } from '../framework/write-file.js';
@@ -18,7 +18,7 @@ export const putCommandInfo: FsCommandInfo = {
     'Copies local files into the file system; - reads standard input.\n' +
     '  -f  Replaces existing files.\n' +
     '  -p  Preserves times, owner, group and permissions.\n' +
-    '  -t  Number of files to copy concurrently (default 1).\n' +
+    `  -t  Number of files to copy concurrently (default ${CONCURRENT_COPIES}).\n` +
     '  -l  Allows the datanode to persist the file lazily; forces a replication factor of 1.\n' +
     '  -d  Writes a new file directly to its final name instead of <dst>.*._COPYING_.',
 };
@@ -38,7 +38,6 @@ export class PutCommand extends CommandWithDestination {
     if (options.has('p')) keepDefaults(this.kept);
     await this.takeTarget(args);
     this.recursive = true;
-    this.showProgress();
   }
 
   protected override async expand(arg: string): Promise<PathItem[]> {
@@ -47,11 +46,7 @@ export class PutCommand extends CommandWithDestination {
 
   protected override async processArguments(items: PathItem[]): Promise<void> {
     if (items.length !== 1 || items[0]!.toString() !== '-') return super.processArguments(items);
-    try {
-      await this.copyBytes(this.shell.stdin, await this.destinationOf(items[0]!), undefined);
-    } finally {
-      await this.progress?.end();
-    }
+    await this.copyBytes(this.shell.stdin, await this.destinationOf(items[0]!), undefined);
   }
 }
 
@@ -64,7 +59,7 @@ export const fsGetCommandInfo: FsCommandInfo = {
     '  -p  Preserves times, owner, group and permissions.\n' +
     '  -crc  Also writes a checksum file for each file.\n' +
     '  -ignoreCrc  Skips checksum verification.\n' +
-    '  -t  Number of files to copy concurrently (default 1).',
+    `  -t  Number of files to copy concurrently (default ${CONCURRENT_COPIES}).`,
 };
 export const copyToLocalCommandInfo: FsCommandInfo = {
   name: 'copyToLocal',
@@ -83,8 +78,8 @@ export class GetCommand extends CommandWithDestination {
     if (options.has('p')) keepDefaults(this.kept);
     await this.takeLocalTarget(args);
     this.recursive = true;
-    if (this.toStandardOutput) this.overwrite = true;
-    else this.showProgress();
+    this.overwrite ||= this.toStandardOutput;
+    this.isBulk = !this.toStandardOutput;
   }
 
   protected override async copyFile(source: PathItem, destination: PathItem): Promise<void> {
@@ -110,7 +105,7 @@ export const cpCommandInfo: FsCommandInfo = {
     'extended\n' +
     '      attributes (x). Without a letter, the first three.\n' +
     '  -d  Writes a new file directly to its final name instead of <dst>.*._COPYING_.\n' +
-    '  -t  Number of files to copy concurrently (default 1).',
+    `  -t  Number of files to copy concurrently (default ${CONCURRENT_COPIES}).`,
 };
 
 export class CpCommand extends CommandWithDestination {
@@ -122,7 +117,6 @@ export class CpCommand extends CommandWithDestination {
     this.setConcurrency(options);
     this.recursive = true;
     await this.takeTarget(args);
-    this.showProgress();
   }
 
   /** `-p` and options like `-ptop` may be at any place before `--`. */
@@ -148,6 +142,7 @@ export const appendToFileCommandInfo: FsCommandInfo = {
 };
 
 export class AppendToFileCommand extends CommandWithDestination {
+  protected override isBulk = false;
   private startsNewBlock = false;
   private fromStandardInput = false;
 
@@ -204,8 +199,8 @@ export class GetMergeCommand extends FsShellCommand {
     if (this.target.status?.kind === 'directory') throw pathIsDirectoryError(this.target.toString());
   }
 
-  protected override get sorted(): boolean {
-    return true;
+  protected override async *childrenOf(directory: PathItem): AsyncIterable<PathItem> {
+    yield* await directory.sortedChildren();
   }
 
   /** A merge that lacks a source is not written. */
@@ -218,7 +213,7 @@ export class GetMergeCommand extends FsShellCommand {
     const { kind, problem } = source.existing();
     if (problem !== undefined) throw new PathError(source.toString(), problem);
     if (kind !== 'directory') this.sources.push(source);
-    else if (this.depth === 0) await this.descend(source);
+    else if (source.parent === undefined) await this.descend(source);
   }
 
   protected override async finish(): Promise<void> {

@@ -38,6 +38,7 @@ const QUOTA_TYPES: readonly StorageKind[] = ['SSD', 'DISK', 'ARCHIVE', 'PROVIDED
 const ALL_TYPES: readonly StorageKind[] = ['RAM_DISK', ...QUOTA_TYPES];
 
 export class CountCommand extends FsShellCommand {
+  protected override isBulk = true;
   private options!: ParsedFsOptions;
   private types: readonly StorageKind[] | undefined;
   private withoutSnapshots = false;
@@ -62,7 +63,8 @@ export class CountCommand extends FsShellCommand {
   protected override async process(item: PathItem): Promise<void> {
     const { files, path } = item;
     if (this.json !== undefined) {
-      this.json.add({ path: item.toString(), ...summaryJson(await files.contentSummary(path)) });
+      const value = { path: item.toString(), ...summaryJson(await files.contentSummary(path)) };
+      this.inOrder(() => this.json?.add(value));
       return;
     }
     let summary: ContentSummary | undefined;
@@ -78,7 +80,7 @@ export class CountCommand extends FsShellCommand {
     if (summary !== undefined && this.options.has('e'))
       text += columns([20], [policyText(summary.erasureCodingPolicy)]);
     if (summary !== undefined && this.options.has('s')) text += this.snapshots(summary);
-    this.shell.out.line(text + item);
+    this.print(text + item);
   }
 
   protected override finish(): void {

@@ -18,6 +18,7 @@ export const duCommandInfo: FsCommandInfo = {
 };
 
 export class DuCommand extends FsShellCommand {
+  protected override isBulk = true;
   protected alwaysSummary = false;
   private options!: ParsedFsOptions;
   private table!: TextTable;
@@ -45,11 +46,11 @@ export class DuCommand extends FsShellCommand {
     const without = this.options.has('x');
     const length = summary.lengthBytes - (without ? summary.snapshotLengthBytes : 0);
     const space = summary.spaceConsumedBytes - (without ? summary.snapshotSpaceConsumedBytes : 0);
-    if (this.json !== undefined) this.json.add({ path: item.toString(), length, spaceConsumed: space });
-    else {
-      const human = this.options.has('h');
-      this.table.add([formatSize(length, human), formatSize(space, human), item.toString()]);
-    }
+    const human = this.options.has('h');
+    this.inOrder(() => {
+      if (this.json !== undefined) this.json.add({ path: item.toString(), length, spaceConsumed: space });
+      else this.table.add([formatSize(length, human), formatSize(space, human), item.toString()]);
+    });
   }
 
   protected override finish(): void {

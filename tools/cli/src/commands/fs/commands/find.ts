@@ -20,6 +20,7 @@ export const fsFindCommandInfo: FsCommandInfo = {
 type Expression = (item: PathItem) => boolean;
 
 export class FindCommand extends FsShellCommand {
+  protected override isBulk = true;
   private expression: Expression = () => true;
 
   protected override takeOptions(args: string[]): void {
@@ -40,7 +41,7 @@ export class FindCommand extends FsShellCommand {
   }
 
   protected override process(item: PathItem): void {
-    this.expression(item);
+    this.inOrder(() => this.expression(item));
   }
 
   /** Takes terms that must all be true from the start of `args`, up to a closing bracket or the end. */

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { systemClock } from '@rfs/base/system';
 import { refusalError } from '@rfs/protocol/exceptions';
 import type { OpenOptions } from '../filesystems/contract.js';
+import { OpenWrites } from '../framework/open-writes.js';
 import type { FsShellContext } from '../framework/shell.js';
 import { TailCommand } from './head-tail.js';
 
@@ -30,8 +31,8 @@ async function follow(replacement: string): Promise<string> {
       flush: async () => undefined,
       settle: async () => undefined,
     },
-    err: { line: () => undefined },
-    writes: { isInterrupted: false },
+    err: { line: () => undefined, settle: async () => undefined },
+    writes: new OpenWrites(undefined),
   };
   await new TailCommand(shell as unknown as FsShellContext, 'tail').run(['-f', '-s', '1', '/log']);
   return out;

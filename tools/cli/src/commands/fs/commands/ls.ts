@@ -1,9 +1,10 @@
+import { forEachConcurrently } from '@rfs/base/collections';
 import type { FileStatus } from '@rfs/client/dfs';
 import { formatSize } from '../../../text/index.js';
 import { formatSymbolicMode } from '../format/mode.js';
 import { replaceNonPrintable } from '../format/text.js';
 import { formatLocalDateTime } from '../format/time.js';
-import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
+import { type FsCommandInfo, FsShellCommand, OVERLAPPING_ITEMS } from '../framework/command.js';
 import { fileStatusJson, JsonArrayWriter } from '../framework/json.js';
 import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
 import { compareByPath, type PathItem } from '../model/path-item.js';
@@ -27,6 +28,9 @@ export const lsCommandInfo: FsCommandInfo = {
     '  --json  Prints a JSON array.',
 };
 
+/** A recursive listing aligns this many children at a time. */
+const GROUP_SIZE = 100;
+
 interface Widths {
   replication: number;
   length: number;
@@ -37,10 +41,13 @@ interface Widths {
 
 /** `ls` and, with `alwaysRecursive`, the old `lsr`. */
 export class LsCommand extends FsShellCommand {
+  protected override isBulk = true;
   protected alwaysRecursive = false;
   private options!: ParsedFsOptions;
   private readonly widths: Widths = { replication: 3, length: 10, owner: 0, group: 0, policy: 0 };
   private readonly policies = new Map<PathItem, string>();
+  /** The items that are aligned together, by the first of them. */
+  private readonly groups = new Map<PathItem, readonly PathItem[]>();
   private json: JsonArrayWriter | undefined;
 
   protected override takeOptions(args: string[]): void {
@@ -54,35 +61,39 @@ export class LsCommand extends FsShellCommand {
     if (!this.options.has('d') && item.existing().kind === 'directory') {
       await this.descend(item);
     } else {
-      await this.measure([item]);
-      await this.processAll([item]);
+      await this.group([item]);
+      await super.processNamed(item);
     }
   }
 
-  protected override get sorted(): boolean {
-    return !this.recursive || ['t', 'S', 'r'].some((option) => this.options.has(option));
-  }
-
-  protected override get groupSize(): number {
-    return 100;
-  }
-
-  protected override async processChildren(_parent: PathItem, children: PathItem[]): Promise<void> {
+  protected override async *childrenOf(directory: PathItem): AsyncIterable<PathItem> {
+    if (this.recursive && !['t', 'S', 'r'].some((option) => this.options.has(option))) {
+      const pending: PathItem[] = [];
+      for await (const child of directory.children()) {
+        if (pending.push(child) === GROUP_SIZE) yield* await this.group(pending.splice(0));
+      }
+      return yield* await this.group(pending);
+    }
+    const children = await directory.sortedChildren();
     if (!this.recursive && children.length > 0) {
-      if (this.json === undefined && !this.options.has('C')) this.shell.out.line(`Found ${children.length} items`);
+      if (this.json === undefined && !this.options.has('C')) this.print(`Found ${children.length} items`);
       children.sort((a, b) => this.compare(a, b));
     }
-    await this.measure(children);
-    await this.processAll(children);
+    yield* await this.group(children);
   }
 
   protected override process(item: PathItem): void {
     const { out } = this.shell;
     const status = item.existing();
-    if (this.json !== undefined) this.json.add(fileStatusJson(item.toString(), status));
-    else if (this.options.has('C')) out.line(item.toString());
-    else out.line(this.lineOf(item, status));
-    this.policies.delete(item);
+    this.inOrder(() => {
+      if (this.json !== undefined) return this.json.add(fileStatusJson(item.toString(), status));
+      if (this.options.has('C')) return out.line(item.toString());
+      const group = this.groups.get(item);
+      if (group !== undefined) this.widen(group);
+      out.line(this.lineOf(item, status));
+      this.groups.delete(item);
+      this.policies.delete(item);
+    });
   }
 
   protected override finish(): void {
@@ -105,21 +116,28 @@ export class LsCommand extends FsShellCommand {
     ].join('');
   }
 
-  /** Makes the columns wide enough for these items. They never become narrower. */
-  private async measure(items: PathItem[]): Promise<void> {
-    if (this.options.has('C') || this.json !== undefined) return;
+  /** Prepares items for being aligned together, and returns them. */
+  private async group(items: readonly PathItem[]): Promise<readonly PathItem[]> {
+    const [first] = items;
+    if (first === undefined || this.options.has('C') || this.json !== undefined) return items;
+    this.groups.set(first, items);
+    await forEachConcurrently(this.options.has('e') ? items : [], OVERLAPPING_ITEMS, async (item) => {
+      this.policies.set(item, (await item.files.contentSummary(item.path)).erasureCodingPolicy);
+    });
+    return items;
+  }
+
+  /** Makes the columns wide enough for these items. Only that of the policy ever becomes narrower. */
+  private widen(items: readonly PathItem[]): void {
     const { widths } = this;
-    if (this.options.has('e')) widths.policy = 0;
+    widths.policy = 0;
     for (const item of items) {
       const status = item.existing();
       widths.replication = Math.max(widths.replication, String(status.replication).length);
       widths.length = Math.max(widths.length, String(status.lengthBytes).length);
       widths.owner = Math.max(widths.owner, status.owner.length);
       widths.group = Math.max(widths.group, status.group.length);
-      if (!this.options.has('e')) continue;
-      const policy = (await item.files.contentSummary(item.path)).erasureCodingPolicy;
-      this.policies.set(item, policy);
-      widths.policy = Math.max(widths.policy, policy.length);
+      widths.policy = Math.max(widths.policy, this.policies.get(item)?.length ?? 0);
     }
   }
 

@@ -32,8 +32,8 @@ export const moveFromLocalCommandInfo: FsCommandInfo = {
 };
 
 export class MoveFromLocalCommand extends PutCommand {
-  /** What a link to a directory leads to is copied, but only the link is deleted. */
-  private isBehindLink = false;
+  /** The directories that are links or behind one. What a link leads to is copied, but only the link is deleted. */
+  private readonly linked = new WeakSet<PathItem>();
 
   protected override async takeOptions(args: string[]): Promise<void> {
     if (args.includes('-t')) throw new UsageError('Illegal option -t');
@@ -48,13 +48,16 @@ export class MoveFromLocalCommand extends PutCommand {
   }
 
   protected override async descend(source: PathItem): Promise<void> {
-    const before = this.isBehindLink;
-    this.isBehindLink ||= await isLocalLink(source.path);
-    await super.descend(source).finally(() => (this.isBehindLink = before));
+    if (this.isBehindLink(source) || (await isLocalLink(source.path))) this.linked.add(source);
+    await super.descend(source);
   }
 
   protected override async afterwards(source: PathItem): Promise<void> {
-    if (!this.isBehindLink) await removeSource(source);
+    if (!this.isBehindLink(source)) await removeSource(source);
+  }
+
+  private isBehindLink({ parent }: PathItem): boolean {
+    return parent !== undefined && this.linked.has(parent);
   }
 }
 

@@ -24,6 +24,7 @@ export const chmodCommandInfo: FsCommandInfo = {
 };
 
 export class ChmodCommand extends FsShellCommand {
+  protected override isBulk = true;
   private change!: ChmodModeChange;
 
   protected override takeOptions(args: string[]): void {
@@ -49,6 +50,7 @@ export const chownCommandInfo: FsCommandInfo = {
 };
 
 export class ChownCommand extends FsShellCommand {
+  protected override isBulk = true;
   protected owner: string | undefined;
   protected group: string | undefined;
 

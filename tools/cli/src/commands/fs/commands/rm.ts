@@ -13,7 +13,7 @@ import {
 import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
 import { Trash } from '../framework/trash.js';
 import { parsePathUri } from '../model/path.js';
-import type { PathItem } from '../model/path-item.js';
+import { type PathItem, qualifyPath } from '../model/path-item.js';
 
 export const rmCommandInfo: FsCommandInfo = {
   name: 'rm',
@@ -32,6 +32,8 @@ export class RmCommand extends FsShellCommand {
 
   protected override takeOptions(args: string[]): void {
     this.options = takeFsOptions(args, { min: 1, flags: ['f', 'r', 'R', 'skipTrash', 'safely'] });
+    // Questions must follow each other.
+    this.isBulk = !this.options.has('safely');
   }
 
   protected override async expand(arg: string): Promise<PathItem[]> {
@@ -57,12 +59,17 @@ export class RmCommand extends FsShellCommand {
       // The file was deleted since the arguments were read. HDFS's shell notices this when it looks for the trash.
       throw skipsTrash ? pathIoError(item.toString()) : new ShellError(`File does not exist: ${item.qualified}`);
     }
-    this.shell.out.line(`Deleted ${item}`);
+    this.print(`Deleted ${item}`);
   }
 
   private async moveToTrash(item: PathItem): Promise<boolean> {
     try {
-      return await new Trash(this.shell, item.files).take(item.path);
+      const target = await new Trash(this.shell, item.files).take(item.path);
+      if (target === undefined) return false;
+      this.inOrder(() =>
+        this.shell.err.line(`Moved: '${item.qualified}' to trash at: ${qualifyPath(item.files, target)}`),
+      );
+      return true;
     } catch (error) {
       if (isNotFoundError(error)) throw error;
       if (!(error instanceof ShellError || error instanceof FailureError)) throw error;

@@ -23,6 +23,7 @@ export const setrepCommandInfo: FsCommandInfo = {
 };
 
 export class SetRepCommand extends FsShellCommand {
+  protected override isBulk = true;
   private replication = 0;
   private shouldWait = false;
   private readonly changed: PathItem[] = [];
@@ -45,14 +46,14 @@ export class SetRepCommand extends FsShellCommand {
     if (kind === 'link') throw new PathError(item.toString(), 'Symlinks unsupported');
     if (kind === 'directory') return;
     if (isErasureCoded) {
-      this.shell.out.line(`Did not set replication for: ${item}, because it's an erasure coded file.`);
+      this.print(`Did not set replication for: ${item}, because it's an erasure coded file.`);
       return;
     }
     if (!(await item.files.setReplication(item.path, this.replication))) {
       throw new ShellError(`Could not set replication for: ${item}`);
     }
-    this.shell.out.line(`Replication ${this.replication} set: ${item}`);
-    if (this.shouldWait) this.changed.push(item);
+    this.print(`Replication ${this.replication} set: ${item}`);
+    if (this.shouldWait) this.inOrder(() => this.changed.push(item));
   }
 
   protected override async finish(): Promise<void> {

@@ -22,6 +22,7 @@ export const statCommandInfo: FsCommandInfo = {
 const KINDS: Record<FileStatus['kind'], string> = { directory: 'directory', file: 'regular file', link: 'symlink' };
 
 export class StatCommand extends FsShellCommand {
+  protected override isBulk = true;
   private format = '%y';
   private json: JsonArrayWriter | undefined;
 
@@ -34,8 +35,8 @@ export class StatCommand extends FsShellCommand {
 
   protected override process(item: PathItem): void {
     const status = item.existing();
-    if (this.json !== undefined) this.json.add(fileStatusJson(item.toString(), status));
-    else for (const line of this.format.split('\n')) this.shell.out.line(formatStatus(line, item, status));
+    if (this.json !== undefined) this.inOrder(() => this.json?.add(fileStatusJson(item.toString(), status)));
+    else for (const line of this.format.split('\n')) this.print(formatStatus(line, item, status));
   }
 
   protected override finish(): void {

@@ -33,6 +33,7 @@ export const undeleteCommandInfo: FsCommandInfo = {
 };
 
 export class UndeleteCommand extends FsShellCommand {
+  protected override isBulk = true;
   private shouldList = false;
   private fileId: number | undefined;
   private sinceMs: number | undefined;
@@ -63,6 +64,11 @@ export class UndeleteCommand extends FsShellCommand {
     return [item];
   }
 
+  /** The arguments follow each other, because each needs its own count of what was found. */
+  protected override conflicts(): boolean {
+    return true;
+  }
+
   protected override async missing(item: PathItem): Promise<void> {
     if (this.shouldList) throw pathNotFoundError(item.toString());
     if (this.fileId !== undefined) return this.undelete(item, item.path, this.fileId);
@@ -91,10 +97,10 @@ export class UndeleteCommand extends FsShellCommand {
     item.requireDirectory();
     let count = 0;
     for await (const entry of deletedOf(item).list(item.path)) {
-      if (count++ === 0) this.shell.out.line(DELETED_ENTRIES_HEADER);
-      this.shell.out.line(formatDeletedEntry(entry));
+      if (count++ === 0) this.print(DELETED_ENTRIES_HEADER);
+      this.print(formatDeletedEntry(entry));
     }
-    if (count === 0) this.shell.out.line(`No deleted entries are retained for ${item} (rfs.delete.retention).`);
+    if (count === 0) this.print(`No deleted entries are retained for ${item} (rfs.delete.retention).`);
     await this.showOtherCopies(item, 'list');
   }
 
@@ -106,7 +112,7 @@ export class UndeleteCommand extends FsShellCommand {
     if (copy !== undefined && (await item.parentExists()) && isLater(copy, await lastRetainedAt(item))) {
       const source = copy.status.path;
       if (!(await files.rename(source, path))) throw pathIoError(source, { operation: 'rename', target: path });
-      this.shell.out.line(`Undeleted ${path}`);
+      this.print(`Undeleted ${path}`);
       this.warn(`${path} was in the trash, at ${source}`);
       return;
     }
@@ -125,7 +131,8 @@ export class UndeleteCommand extends FsShellCommand {
   private async undelete(item: PathItem, path: string, fileId: number | undefined): Promise<void> {
     this.foundCount++;
     await deletedOf(item).undelete(path, fileId);
-    this.shell.out.line(`Undeleted ${path}`);
+    this.progress.pathCount++;
+    this.print(`Undeleted ${path}`);
   }
 
   private async undeleteSince(item: PathItem, sinceMs: number): Promise<void> {
@@ -150,15 +157,16 @@ export class UndeleteCommand extends FsShellCommand {
     for await (const entry of deletedOf(item).list(directory)) {
       if (this.isWithin(entry, sinceMs) && !isStagingName(baseName(entry.path))) wanted.push(entry);
     }
-    for (const [path, versions] of Map.groupBy(wanted, (entry) => entry.path)) {
+    const versionsByPath = Map.groupBy(wanted, (entry) => entry.path);
+    await this.forEach(versionsByPath, async ([path, versions]) => {
       const [newest, ...earlier] = newestFirst(versions);
       // If a name is taken, the namenode's refusal says what to do.
       await this.guard(() => this.undelete(item, path, newest?.fileId));
       for (const { fileId } of earlier) this.skip(`an earlier version of ${path}`, `-undelete -id ${fileId} NEW_PATH`);
-    }
-    for await (const { kind, path } of item.files.list(directory)) {
-      if (kind === 'directory') await this.guard(() => this.undeleteBelow(item, path, sinceMs));
-    }
+    });
+    await this.forEach(item.files.list(directory), async ({ kind, path }) => {
+      if (kind === 'directory') await this.undeleteBelow(item, path, sinceMs);
+    });
   }
 
   /** Reports an entry as a failure, with the command that restores it. */

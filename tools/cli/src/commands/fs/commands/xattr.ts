@@ -26,6 +26,7 @@ export const getfattrCommandInfo: FsCommandInfo = {
 const ENCODINGS: readonly string[] = ['TEXT', 'HEX', 'BASE64'] satisfies XAttrEncoding[];
 
 export class GetFattrCommand extends FsShellCommand {
+  protected override isBulk = true;
   private wanted: string | undefined;
   private encoding: XAttrEncoding = 'TEXT';
 
@@ -43,12 +44,11 @@ export class GetFattrCommand extends FsShellCommand {
   }
 
   protected override async process(item: PathItem): Promise<void> {
-    const { out } = this.shell;
-    out.line(`# file: ${item}`);
+    this.print(`# file: ${item}`);
     const wanted = this.wanted === undefined ? [] : [xattrNamed(this.wanted)];
     for (const xattr of await aclAndXAttrApiOf(item).xattrs(item.path, wanted)) {
       const value = xattr.value === undefined ? '' : `=${encodeXAttrValue(xattr.value, this.encoding)}`;
-      out.line((this.wanted ?? formatXAttrName(xattr)) + value);
+      this.print((this.wanted ?? formatXAttrName(xattr)) + value);
     }
   }
 }

@@ -1,8 +1,16 @@
 import { pushAll } from '@rfs/base/collections';
+import { isPathWithin } from '@rfs/base/text';
 import { errorMessageOf } from '../../../options/index.js';
-import { compareByPath, globPathItems, type PathItem } from '../model/path-item.js';
+import { globPathItems, type PathItem } from '../model/path-item.js';
 import { isExpectedShellError, PathError, pathNotFoundError } from './errors.js';
+import { OrderedTasks } from './ordered-tasks.js';
+import { ProgressDisplay } from './progress.js';
 import type { FsShellContext } from './shell.js';
+
+/** How many entries of a directory a bulk command works on at the same time. */
+export const OVERLAPPING_ITEMS = 64;
+/** How long a bulk command waits for its running calls after Ctrl-C, so that its output names what they have done. */
+const INTERRUPT_WAIT_MS = 500;
 
 /** An entry in the list of commands. */
 export interface FsCommandInfo {
@@ -24,15 +32,23 @@ export abstract class FsShellCommand {
   protected readonly shell: FsShellContext;
   private readonly name: string;
   protected recursive = false;
-  /** 0 for the paths in the arguments, higher for paths below them. */
-  protected depth = 0;
+  /**
+   * A bulk command overlaps its work on different paths, and shows its progress. It must print through {@link print} or
+   * {@link inOrder}, and must not keep the state of one path in a field.
+   */
+  protected isBulk = false;
+  protected maxOverlapping = OVERLAPPING_ITEMS;
+  protected readonly progress: ProgressDisplay;
   /** The exit code if no path has failed. */
   protected exitCode = 0;
   private failures = 0;
+  private readonly tasks = new OrderedTasks();
+  private readonly ending = Promise.withResolvers<void>();
 
   constructor(shell: FsShellContext, name: string) {
     this.shell = shell;
     this.name = name;
+    this.progress = new ProgressDisplay(shell);
   }
 
   /**
@@ -42,12 +58,30 @@ export abstract class FsShellCommand {
     const rest = [...args];
     try {
       await this.takeOptions(rest);
+      if (this.isBulk) this.progress.show();
       await this.processArguments(await this.expandArguments(rest));
+      this.progress.hide();
+      this.shell.writes.checkInterrupted();
+      this.progress.summarize();
       await this.finish();
     } catch (error) {
       this.report(error);
+    } finally {
+      this.progress.hide();
+      this.ending.resolve();
     }
     return this.failures === 0 ? this.exitCode : 1;
+  }
+
+  /** Stops the command after Ctrl-C, and deletes or closes its incomplete files. */
+  async interrupt(): Promise<void> {
+    await this.shell.writes.interrupt();
+    if (!this.isBulk) return;
+    const timer = this.shell.clock.setTimer(INTERRUPT_WAIT_MS, this.ending.resolve);
+    await this.ending.promise;
+    timer.cancel();
+    this.progress.hide();
+    this.warn(`Interrupted after ${this.progress.paths}`);
   }
 
   /** Removes the options, and the arguments that are not paths to process, from `args`. */
@@ -70,60 +104,59 @@ export abstract class FsShellCommand {
     return expandGlobOrThrow(this.shell, arg);
   }
 
-  protected async processArguments(items: PathItem[]): Promise<void> {
-    for (const item of items) await this.guard(() => this.processArgument(item));
-  }
-
-  protected async processArgument(item: PathItem): Promise<void> {
-    if (!item.exists) return this.missing(item);
-    this.depth = 0;
-    await this.processNamed(item);
+  protected processArguments(items: PathItem[]): Promise<void> {
+    return this.forEach(
+      items,
+      async (item) => (item.exists ? this.processNamed(item) : this.missing(item)),
+      (item, earlier) => this.conflicts(item, earlier),
+    );
   }
 
   /** Processes an existing path from the command line. */
   protected processNamed(item: PathItem): Promise<void> {
-    return this.processAll([item]);
+    return this.processTree(item);
   }
 
-  protected async processAll(items: readonly PathItem[]): Promise<void> {
-    for (const item of items) await this.guard(() => this.processOne(item));
+  /** The children of a directory, in the order of their processing. */
+  protected childrenOf(directory: PathItem): AsyncIterable<PathItem> {
+    return directory.children();
   }
 
-  /** True when children must be sorted before they are processed. This needs all of them in memory. */
-  protected get sorted(): boolean {
-    return false;
+  protected descend(directory: PathItem): Promise<void> {
+    return this.forEach(
+      this.childrenOf(directory),
+      (child) => this.processTree(child),
+      (child, earlier) => this.conflicts(child, earlier),
+    );
   }
 
-  /** {@link processChildren} gets the children in groups of this size. */
-  protected get groupSize(): number {
-    return 1;
+  /** True if the result depends on the order of two arguments, or of two children of a directory. */
+  protected conflicts(item: PathItem, earlier: PathItem): boolean {
+    if (item.parent !== undefined) return false;
+    return isPathWithin(item.path, earlier.path) || isPathWithin(earlier.path, item.path);
   }
 
-  /** Processes some children of a directory, or all of them when {@link sorted}. */
-  protected processChildren(_parent: PathItem, children: PathItem[]): Promise<void> {
-    return this.processAll(children);
+  /** Works on items, at the same time in a bulk command. Each failure is reported, and the other items continue. */
+  protected forEach<T>(
+    items: Iterable<T> | AsyncIterable<T>,
+    work: (item: T) => Promise<void>,
+    conflicts: (item: T, earlier: T) => boolean = () => false,
+  ): Promise<void> {
+    const maxItems = this.isBulk ? this.maxOverlapping : 1;
+    return this.tasks.forEach(items, { maxItems, conflicts }, async (item) => {
+      this.shell.writes.checkInterrupted();
+      await this.guard(() => work(item));
+    });
   }
 
-  protected async descend(item: PathItem): Promise<void> {
-    this.depth++;
-    try {
-      if (this.sorted) {
-        const children: PathItem[] = [];
-        for await (const child of item.children()) children.push(child);
-        await this.processChildren(item, children.sort(compareByPath));
-        return;
-      }
-      let group: PathItem[] = [];
-      for await (const child of item.children()) {
-        group.push(child);
-        if (group.length < this.groupSize) continue;
-        await this.processChildren(item, group);
-        group = [];
-      }
-      if (group.length > 0) await this.processChildren(item, group);
-    } finally {
-      this.depth--;
-    }
+  /** Runs `action` after those of all earlier paths. It must write to the shell's streams directly. */
+  protected inOrder(action: () => void): void {
+    this.tasks.inOrder(action);
+  }
+
+  /** Writes a line to standard output, after those of all earlier paths. */
+  protected print(line: string): void {
+    this.inOrder(() => this.shell.out.line(line));
   }
 
   protected canDescend(item: PathItem): boolean {
@@ -144,7 +177,7 @@ export abstract class FsShellCommand {
 
   /** Writes a line to standard error without changing the exit code. */
   protected warn(text: string): void {
-    this.shell.err.line(`${this.name}: ${text}`);
+    this.inOrder(() => this.shell.err.line(`${this.name}: ${text}`));
   }
 
   protected async guard(work: () => void | Promise<void>): Promise<void> {
@@ -154,21 +187,22 @@ export abstract class FsShellCommand {
       this.report(error);
     }
     await this.shell.out.settle();
+    await this.shell.err.settle();
   }
 
-  private async processOne(item: PathItem): Promise<void> {
+  private async processTree(item: PathItem): Promise<void> {
     await this.process(item);
+    this.progress.pathCount++;
     if (this.recursive && this.canDescend(item)) await this.descend(item);
     await this.afterwards(item);
   }
 
   private async expandArguments(args: string[]): Promise<PathItem[]> {
     const items: PathItem[] = [];
-    for (const arg of args) {
-      await this.guard(async () => {
-        pushAll(items, await this.expand(arg));
-      });
-    }
+    await this.forEach(args, async (arg) => {
+      const found = await this.expand(arg);
+      this.inOrder(() => pushAll(items, found));
+    });
     return items;
   }
 }

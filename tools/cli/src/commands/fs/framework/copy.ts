@@ -1,13 +1,14 @@
 import { posix } from 'node:path';
-import { TaskPool } from '@rfs/base/collections';
 import type { FileStatus } from '@rfs/client/dfs';
 import { PRIVATE_FILE_MODE } from '@rfs/client/replacing';
 import { aclFromModeAndEntries } from '@rfs/protocol/attributes';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
 import type { ByteSource, ShellFileSystem } from '../filesystems/contract.js';
+import { baseName } from '../model/path.js';
 import { globPathItems, type PathItem, resolveLocalPathItem, resolvePathItem } from '../model/path-item.js';
 import { aclAndXAttrApiOf } from './attributes.js';
-import { FsShellCommand } from './command.js';
+import { FsShellCommand, OVERLAPPING_ITEMS } from './command.js';
+import { CopySlots } from './copy-slots.js';
 import {
   PathError,
   pathExistsError,
@@ -18,7 +19,6 @@ import {
   UsageError,
 } from './errors.js';
 import type { ParsedFsOptions } from './options.js';
-import { CopyProgressDisplay } from './progress.js';
 import { syncEntry, writeWholeFile } from './write-file.js';
 
 /**
@@ -27,8 +27,12 @@ import { syncEntry, writeWholeFile } from './write-file.js';
  */
 export type PreservedAttribute = 't' | 'o' | 'p' | 'a' | 'x';
 
+/** The default of `-t`. */
+export const CONCURRENT_COPIES = 16;
+
 /** A command whose last argument is the target (Hadoop's CommandWithDestination). */
 export abstract class CommandWithDestination extends FsShellCommand {
+  protected override isBulk = true;
   protected target!: PathItem;
   protected overwrite = false;
   /** Writes new files directly to their final names, without `._COPYING_`. */
@@ -39,9 +43,9 @@ export abstract class CommandWithDestination extends FsShellCommand {
   protected verifyChecksum = true;
   protected writeChecksum = false;
   protected readonly kept = new Set<PreservedAttribute>();
-  protected progress: CopyProgressDisplay | undefined;
-  private pool: TaskPool | undefined;
-  private concurrency = 1;
+  private slots = new CopySlots(CONCURRENT_COPIES);
+  /** The copy of each source directory. */
+  private readonly directories = new WeakMap<PathItem, PathItem>();
 
   /**
    * Takes the last argument as a path in the default filesystem; it may have wildcards. With only one argument, the
@@ -70,12 +74,17 @@ export abstract class CommandWithDestination extends FsShellCommand {
       const text = options.value(option);
       if (text !== undefined && !/^[+-]?\d+$/.test(text)) throw new UsageError(`For input string: "${text}"`);
     }
-    this.concurrency = Math.max(1, Number(options.value('t') ?? 1));
+    const copies = Math.max(1, Number(options.value('t') ?? CONCURRENT_COPIES));
+    this.slots = new CopySlots(copies);
+    this.maxOverlapping = copies === 1 ? 1 : Math.max(copies, OVERLAPPING_ITEMS);
   }
 
-  protected showProgress(): void {
-    const { err, clock } = this.shell;
-    if (err.isTerminal && this.shell.out.isTerminal) this.progress = new CopyProgressDisplay(err, clock);
+  /** Sources can have the same destination, also through a file system that ignores case. */
+  protected override conflicts(source: PathItem, earlier: PathItem): boolean {
+    const [name, earlierName] = [baseName(source.path), baseName(earlier.path)];
+    // Readers take a file such as _SUCCESS as the sign that the files before it are complete.
+    if (name.startsWith('_') || name.toLowerCase() === earlierName.toLowerCase()) return true;
+    return source.status?.isSpecial || earlier.status?.isSpecial || super.conflicts(source, earlier);
   }
 
   protected override async processArguments(items: PathItem[]): Promise<void> {
@@ -87,13 +96,7 @@ export abstract class CommandWithDestination extends FsShellCommand {
     } else if (!(await target.parentExists())) {
       throw pathNotFoundError(target.toString(), { qualified: target.qualifiedUri });
     }
-    if (this.concurrency > 1) this.pool = new TaskPool(this.concurrency);
-    try {
-      await super.processArguments(items);
-    } finally {
-      await this.pool?.finish();
-      await this.progress?.end();
-    }
+    await super.processArguments(items);
   }
 
   protected override async processNamed(source: PathItem): Promise<void> {
@@ -117,42 +120,37 @@ export abstract class CommandWithDestination extends FsShellCommand {
   protected async transfer(source: PathItem, destination: PathItem): Promise<void> {
     const { kind, problem, isSpecial } = source.existing();
     if (problem !== undefined) throw new PathError(source.toString(), problem);
-    if (isSpecial && this.depth > 0) throw new PathError(source.toString(), 'Is not a regular file');
+    if (isSpecial && source.parent !== undefined) throw new PathError(source.toString(), 'Is not a regular file');
     if (kind === 'link') throw new PathError(source.toString(), 'Operation not supported');
     if (kind === 'directory') {
       if (!this.recursive) throw pathIsDirectoryError(source.toString());
       return;
     }
-    if (this.pool === undefined) await this.copyFile(source, destination);
-    else await this.pool.run(() => this.guard(() => this.copyFile(source, destination)));
+    const copy = (): Promise<void> => this.copyFile(source, destination);
+    // What has passed through a pipe or a device cannot be repeated.
+    await (isSpecial || destination.status?.isSpecial ? copy() : this.slots.run(copy));
   }
 
   protected override async descend(source: PathItem): Promise<void> {
-    const before = this.target;
-    try {
-      this.target = await this.destinationOf(source);
-      const { target } = this;
-      checkRaw(source, target);
-      if (!target.exists) {
-        if (!(await target.files.mkdirs(target.path))) throw pathIoError(target.toString(), { operation: 'mkdir' });
-        if (this.durable) await syncEntry(target);
-        await target.refresh();
-      } else if (target.existing().kind !== 'directory') {
-        throw pathIsNotDirectoryError(target.toString());
-      }
-      await super.descend(source);
-      // The times of a directory change while files are still being copied into it, so they are set afterwards.
-      if (this.kept.size > 0) await this.pool?.drain();
-      await this.keep(source, target);
-    } finally {
-      this.target = before;
+    const target = await this.destinationOf(source);
+    checkRaw(source, target);
+    if (!target.exists) {
+      if (!(await target.files.mkdirs(target.path))) throw pathIoError(target.toString(), { operation: 'mkdir' });
+      if (this.durable) await syncEntry(target);
+      await target.refresh();
+    } else if (target.existing().kind !== 'directory') {
+      throw pathIsNotDirectoryError(target.toString());
     }
+    this.directories.set(source, target);
+    await super.descend(source);
+    // The times of a directory change while files are copied into it, so they are set afterwards.
+    await this.keep(source, target);
   }
 
   protected async destinationOf(source: PathItem): Promise<PathItem> {
+    if (source.parent !== undefined) return (this.directories.get(source.parent) as PathItem).childLike(source);
     const { target } = this;
-    const below = this.depth > 0 || target.status?.kind === 'directory' || target.looksLikeDirectory;
-    return below ? target.childLike(source) : target;
+    return target.status?.kind === 'directory' || target.looksLikeDirectory ? target.childLike(source) : target;
   }
 
   protected async copyFile(source: PathItem, destination: PathItem): Promise<void> {
@@ -176,17 +174,19 @@ export abstract class CommandWithDestination extends FsShellCommand {
     const mode = source && (kept.has('p') || kept.has('a')) ? (source.mode & 0o666) | PRIVATE_FILE_MODE : undefined;
     const warn = (text: string): void => this.warn(text);
     const options = { overwrite, direct, durable, lazyPersist, writeChecksum, mode, isStream: !source, warn };
-    await writeWholeFile(this.shell, destination, options, async (sink) => {
-      const bar = this.progress?.start(destination.toString(), source?.lengthBytes);
-      try {
+    const bar = this.progress.startFile(destination.toString(), source?.lengthBytes);
+    let isComplete = false;
+    try {
+      await writeWholeFile(this.shell, destination, options, async (sink) => {
         for await (const chunk of bytes) {
           await sink.write(chunk);
-          bar?.advance(chunk.length);
+          bar.advance(chunk.length);
         }
-      } finally {
-        bar?.end();
-      }
-    });
+      });
+      isComplete = true;
+    } finally {
+      bar.end(isComplete);
+    }
   }
 
   private async keep(source: PathItem, destination: PathItem): Promise<void> {

@@ -65,7 +65,8 @@ export class OpenWrites {
     await Promise.all([...this.endings].map((end) => end()));
   }
 
-  private checkInterrupted(): void {
+  /** Throws once the user has stopped the command. */
+  checkInterrupted(): void {
     if (this.isInterrupted) throw new ShellError('Interrupted');
   }
 }

@@ -1,6 +1,7 @@
 import type { Writable } from 'node:stream';
 import { escapedText, isBrokenPipe, plainText, type TerminalText } from '../../../terminal/index.js';
 import { OutputClosed } from './errors.js';
+import type { StatusLine } from './status-line.js';
 
 /** This much text is collected before it is written at once. */
 const BUFFER_CHARACTERS = 32 * 1024;
@@ -8,12 +9,14 @@ const BUFFER_CHARACTERS = 32 * 1024;
 /** Standard output or standard error. Lines are collected. Writing bytes waits until the system has accepted them. */
 export class ShellOutputStream {
   private readonly stream: Writable;
+  private readonly status: StatusLine;
   private pending: string[] = [];
   private pendingLength = 0;
   private failure: Error | undefined;
 
-  constructor(stream: Writable) {
+  constructor(stream: Writable, status: StatusLine) {
     this.stream = stream;
+    this.status = status;
     stream.on('error', (error) => {
       this.failure ??= failureOf(error);
     });
@@ -65,6 +68,7 @@ export class ShellOutputStream {
 
   private send(chunk: string | Uint8Array): Promise<void> {
     if (this.failure !== undefined) return Promise.reject(this.failure);
+    if (this.isTerminal) this.status.makeWayFor(chunk);
     return new Promise((resolve, reject) => {
       this.stream.write(chunk, (error) => {
         if (error) {

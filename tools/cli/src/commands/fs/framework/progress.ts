@@ -1,8 +1,7 @@
-import type { Clock, Timer } from '@rfs/base/env';
+import { PeriodicTask } from '@rfs/base/env';
 import { escapeLine } from '@rfs/base/text';
-import { CLEAR_LINE } from '../../../terminal/index.js';
 import { humanSize } from '../../../text/index.js';
-import type { ShellOutputStream } from './output.js';
+import type { FsShellContext } from './shell.js';
 
 const REDRAW_MS = 100;
 /** The displayed rate is the average over about this many ms. */
@@ -12,95 +11,110 @@ const BAR_CELLS = 20;
 /** The progress of one file. */
 export interface FileProgressBar {
   advance(bytes: number): void;
-  end(): void;
+  end(isComplete: boolean): void;
 }
 
 class Transfer implements FileProgressBar {
   readonly name: string;
   readonly totalBytes: number | undefined;
   doneBytes = 0;
-  private readonly onEnd: (bar: Transfer) => void;
+  readonly end: (isComplete: boolean) => void;
 
-  constructor(name: string, totalBytes: number | undefined, onEnd: (bar: Transfer) => void) {
+  constructor(name: string, totalBytes: number | undefined, end: (isComplete: boolean) => void) {
     this.name = name;
     this.totalBytes = totalBytes;
-    this.onEnd = onEnd;
+    this.end = end;
   }
 
   advance(bytes: number): void {
     this.doneBytes += bytes;
   }
-
-  end(): void {
-    this.onEnd(this);
-  }
 }
 
-/**
- * Shows the copied file on one line in the terminal: bytes, rate and remaining time. The line disappears at the end.
- */
-export class CopyProgressDisplay {
-  private readonly out: ShellOutputStream;
-  private readonly clock: Clock;
+/** Counts the paths and bytes of a command. In a terminal, it shows them on one line, which disappears at the end. */
+export class ProgressDisplay {
+  /** The paths that have been processed. */
+  pathCount = 0;
+  private readonly shell: FsShellContext;
   private readonly running: Transfer[] = [];
   private samples: { atMs: number; bytes: number }[] = [];
   private finishedBytes = 0;
   private finishedCount = 0;
   private readonly startedMs: number;
-  private timer: Timer | undefined;
-  private drawn = false;
+  private redraws: PeriodicTask | undefined;
+  private wasDrawn = false;
 
-  constructor(out: ShellOutputStream, clock: Clock) {
-    this.out = out;
-    this.clock = clock;
-    this.startedMs = clock.monotonicMs();
+  constructor(shell: FsShellContext) {
+    this.shell = shell;
+    this.startedMs = shell.clock.monotonicMs();
   }
 
-  start(name: string, totalBytes: number | undefined): FileProgressBar {
-    const bar = new Transfer(name, totalBytes, (ended) => {
-      this.running.splice(this.running.indexOf(ended), 1);
-      this.finishedBytes += ended.doneBytes;
+  /** `12 paths` */
+  get paths(): string {
+    return counted(this.pathCount, 'path');
+  }
+
+  show(): void {
+    const { out, err, clock } = this.shell;
+    if (out.isTerminal && err.isTerminal) this.redraws = new PeriodicTask(clock, REDRAW_MS, () => this.draw()).start();
+  }
+
+  hide(): void {
+    this.redraws?.stop();
+    if (this.wasDrawn) this.shell.status.erase();
+  }
+
+  startFile(name: string, totalBytes: number | undefined): FileProgressBar {
+    const bar = new Transfer(name, totalBytes, (isComplete) => {
+      this.running.splice(this.running.indexOf(bar), 1);
+      if (!isComplete) return;
+      this.finishedBytes += bar.doneBytes;
       this.finishedCount++;
     });
     this.running.push(bar);
-    this.timer ??= this.clock.setTimer(REDRAW_MS, () => this.tick());
     return bar;
   }
 
-  /** Removes the line and prints a summary. */
-  async end(): Promise<void> {
-    this.timer?.cancel();
-    this.timer = undefined;
-    if (!this.drawn) return;
-    const seconds = (this.clock.monotonicMs() - this.startedMs) / 1000;
+  /** Prints the number and size of the copied files, if the progress was visible. */
+  summarize(): void {
+    if (!this.wasDrawn || this.finishedCount === 0) return;
+    const seconds = (this.shell.clock.monotonicMs() - this.startedMs) / 1000;
     const rate = humanSize(Math.round(this.finishedBytes / seconds));
-    const files = this.finishedCount === 1 ? '1 file' : `${this.finishedCount} files`;
-    this.out.text([CLEAR_LINE, `${files}, ${humanSize(this.finishedBytes)} in ${seconds.toFixed(1)} s (${rate}/s)\n`]);
-    await this.out.flush();
+    const files = counted(this.finishedCount, 'file');
+    this.shell.err.line(`${files}, ${humanSize(this.finishedBytes)} in ${seconds.toFixed(1)} s (${rate}/s)`);
   }
 
-  private tick(): void {
-    this.timer = this.clock.setTimer(REDRAW_MS, () => this.tick());
-    const bar = this.running[0];
-    if (bar === undefined) return;
-    this.drawn = true;
-    this.out.text([
-      CLEAR_LINE,
-      formatCopyProgressLine(bar.name, bar.doneBytes, bar.totalBytes, this.rate(), this.out.columns),
-    ]);
-    this.out.flush().catch(() => this.timer?.cancel());
+  private draw(): void {
+    const { out, err, status } = this.shell;
+    this.wasDrawn = true;
+    // A stream keeps its failure, and throws it again at the end of the command.
+    void Promise.allSettled([out.flush(), err.flush()]);
+    status.draw(this.line());
   }
 
-  /** Bytes per second in the recent time, for all files together. */
-  private rate(): number {
-    const nowMs = this.clock.monotonicMs();
-    const bytes = this.running.reduce((sum, bar) => sum + bar.doneBytes, this.finishedBytes);
+  private line(): string {
+    const [bar, other] = this.running;
+    if (bar === undefined && this.finishedCount === 0) return this.paths;
+    const { columns } = this.shell.err;
+    const bytes = this.running.reduce((sum, { doneBytes }) => sum + doneBytes, this.finishedBytes);
+    if (bar !== undefined && other === undefined)
+      return formatCopyProgressLine(bar.name, bar.doneBytes, bar.totalBytes, this.rate(bytes), columns);
+    return formatCopyProgressLine(counted(this.finishedCount, 'file'), bytes, undefined, this.rate(bytes), columns);
+  }
+
+  /** Bytes per second in the recent time, given the bytes of all files so far. */
+  private rate(bytes: number): number {
+    const nowMs = this.shell.clock.monotonicMs();
     this.samples.push({ atMs: nowMs, bytes });
     this.samples = this.samples.filter((sample) => sample.atMs >= nowMs - RATE_WINDOW_MS);
     const first = this.samples[0]!;
     if (nowMs - first.atMs < 1) return bytes / Math.max(0.001, (nowMs - this.startedMs) / 1000);
-    return ((bytes - first.bytes) * 1000) / (nowMs - first.atMs);
+    return (Math.max(0, bytes - first.bytes) * 1000) / (nowMs - first.atMs);
   }
+}
+
+function counted(count: number, noun: string): string {
+  return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 /** `name  [####....]  40%  512 M / 1.2 G  210 M/s  0:03`, shortened to the width of the terminal. */

@@ -22,16 +22,14 @@ export class Trash {
   }
 
   /**
-   * Moves `path` into the trash. Returns false when there is no trash, or when the path is already in it. Throws when
-   * the trash is below `path`.
+   * Moves `path` into the trash, and returns its new path. Returns undefined when there is no trash, or when the path is
+   * already in it. Throws when the trash is below `path`.
    */
-  async take(path: string): Promise<boolean> {
-    if ((await this.keptMs()) <= 0) return false;
+  async take(path: string): Promise<string | undefined> {
+    if ((await this.keptMs()) <= 0) return undefined;
     const { files } = this;
     const qualify = (each: string): string => qualifyPath(files, each);
-    const target = await moveToTrash(files, path, () => this.shell.clock.nowMs(), qualify);
-    if (target !== undefined) this.shell.err.line(`Moved: '${qualify(path)}' to trash at: ${qualify(target)}`);
-    return target !== undefined;
+    return moveToTrash(files, path, () => this.shell.clock.nowMs(), qualify);
   }
 
   /** Renames `Current` to a checkpoint with the present time. */

@@ -31,7 +31,7 @@ export async function writeWholeFile(
   const isDirect = options.direct === true && old === undefined;
   // With a shared name, concurrent copies would delete or publish each other's unfinished files.
   const suffix = `.${Buffer.from(shell.random.bytes(4)).toString('hex')}._COPYING_`;
-  const written = isDirect ? destination : await destination.suffixed(suffix);
+  const written = isDirect ? destination : destination.suffixed(suffix);
   const keepsRights = options.mode === undefined;
   const creation = {
     ...options,

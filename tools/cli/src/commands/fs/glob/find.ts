@@ -1,10 +1,13 @@
-import { pushAll } from '@rfs/base/collections';
+import { forEachConcurrently, pushAll } from '@rfs/base/collections';
 import type { FileStatus } from '@rfs/client/dfs';
 import type { ShellFileSystem } from '../filesystems/contract.js';
 import { isNotFoundError } from '../framework/errors.js';
 import { joinPath, parsePathUri, percentEncodePath, toAbsolutePath } from '../model/path.js';
 import { expandGlobBraces } from './expand.js';
 import { GlobPattern } from './pattern.js';
+
+/** How many directories are listed, or paths checked, at the same time. */
+const CONCURRENT_CALLS = 32;
 
 const unescaped = (step: string): string => step.replace(/\\(.)/gs, '$1');
 
@@ -54,7 +57,9 @@ async function matchOne(files: ShellFileSystem, path: string): Promise<{ found: 
       continue;
     }
     const next: Candidate[] = [];
-    for (const candidate of candidates) pushAll(next, await children(files, candidate.path, pattern, isLast));
+    await forEachConcurrently(candidates, CONCURRENT_CALLS, async (candidate) => {
+      pushAll(next, await children(files, candidate.path, pattern, isLast));
+    });
     candidates = next;
   }
   const found = candidates.length > 0 ? await existing(files, candidates) : [];
@@ -67,10 +72,10 @@ async function existing(
   candidates: Candidate[],
 ): Promise<(Candidate & { status: FileStatus })[]> {
   const found: (Candidate & { status: FileStatus })[] = [];
-  for (const { path, status: known } of candidates) {
+  await forEachConcurrently(candidates, CONCURRENT_CALLS, async ({ path, status: known }) => {
     const status = known ?? (await files.status(path));
     if (status !== undefined) found.push({ path, status });
-  }
+  });
   return found;
 }
 

@@ -22,12 +22,15 @@ export class PathItem {
   /** Absolute and normalized. */
   readonly path: string;
   status: ShellFileStatus | undefined;
+  /** The directory whose listing has delivered it. Undefined for an argument of the command. */
+  readonly parent: PathItem | undefined;
 
-  constructor(files: ShellFileSystem, name: ParsedPathUri, status: ShellFileStatus | undefined) {
+  constructor(files: ShellFileSystem, name: ParsedPathUri, status: ShellFileStatus | undefined, parent?: PathItem) {
     this.files = files;
     this.name = name;
     this.path = toAbsolutePath(name.path, files.workingDirectory);
     this.status = status;
+    this.parent = parent;
   }
 
   /** The name in messages. */
@@ -89,8 +92,13 @@ export class PathItem {
   async *children(): AsyncGenerator<PathItem> {
     this.requireDirectory();
     for await (const status of this.files.list(this.path)) {
-      yield new PathItem(this.files, this.childName(baseName(status.path)), status);
+      yield new PathItem(this.files, this.childName(baseName(status.path)), status, this);
     }
+  }
+
+  /** Its children, sorted by their paths. This needs all of them in memory. */
+  async sortedChildren(): Promise<PathItem[]> {
+    return (await Array.fromAsync(this.children())).sort(compareByPath);
   }
 
   /** The child of this directory that has the same name as `other`, with its status. */
@@ -99,13 +107,13 @@ export class PathItem {
     return itemWithStatus(this.files, this.childName(baseName(other.path)));
   }
 
-  /** The item for the same path with a suffix, with its status. A long name is shortened so that the suffix fits. */
-  async suffixed(suffix: string): Promise<PathItem> {
+  /** The item for the same path with a suffix, without a status. A long name is shortened so that the suffix fits. */
+  suffixed(suffix: string): PathItem {
     const { path } = this.name;
     const start = path.lastIndexOf('/') + 1;
     const room = new Uint8Array(MAX_NAME_BYTES - Buffer.byteLength(suffix));
     const { read } = new TextEncoder().encodeInto(path.slice(start), room);
-    return itemWithStatus(this.files, { ...this.name, path: path.slice(0, start + read) + suffix });
+    return new PathItem(this.files, { ...this.name, path: path.slice(0, start + read) + suffix }, undefined);
   }
 
   private childName(child: string): ParsedPathUri {

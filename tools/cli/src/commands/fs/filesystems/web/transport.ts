@@ -83,14 +83,16 @@ export class WebHdfsTransport {
     const { namenodes, settings, clock } = this.options;
     const attempts = namenodes.length === 1 ? 1 : settings.failoverAttempts;
     for (let attempt = 1; ; attempt++) {
-      const url = this.urlOf(namenodes[this.current] as Address, op, path, parameters);
+      const tried = this.current;
+      const url = this.urlOf(namenodes[tried] as Address, op, path, parameters);
       try {
         return await this.requestTraced(method, op, url);
       } catch (error) {
         if (attempt >= attempts || !(error instanceof FailureError)) throw error;
         const { code } = error.failure;
         if (code !== 'ConnectException' && !causesFailover(code)) throw error;
-        this.current = (this.current + 1) % namenodes.length;
+        // Requests that fail together must move on by one namenode, not by one each.
+        if (this.current === tried) this.current = (tried + 1) % namenodes.length;
         const isNewRound = attempt % namenodes.length === 0;
         if (isNewRound) await pause(clock, settings.failoverSleepBaseMs);
       }

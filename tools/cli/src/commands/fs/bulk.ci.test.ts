@@ -1,0 +1,136 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { Writable } from 'node:stream';
+import { after, before, type TestContext, test } from 'node:test';
+import { setImmediate, setTimeout } from 'node:timers/promises';
+import { ProcessCluster, runRfsInProcess, until } from '@rfs/testing/cluster';
+import { HdfsShellFileSystem } from './filesystems/hdfs.js';
+import type { FsShellDeps } from './run.js';
+import { type FsShellRunResult, ROOT_AS_SUPERUSER_ARGS, runFsShellInProcess } from './shell.fixture.js';
+
+let cluster: ProcessCluster;
+const work = mkdtempSync(join(tmpdir(), 'rfs-bulk-'));
+const FILES = ['a', 'b', 'c'].flatMap((directory) => Array.from({ length: 40 }, (_, at) => `${directory}/${10 + at}`));
+
+const fs = (line: string, more: Partial<FsShellDeps> = {}): Promise<FsShellRunResult> =>
+  runFsShellInProcess(['--conf', cluster.description.conf, ...line.split(' ')], work, [], more);
+const linesOf = (line: (file: string) => string): string => FILES.map((file) => `${line(file)}\n`).join('');
+
+async function good(line: string): Promise<string> {
+  const { code, err, out } = await fs(line);
+  assert.deepEqual({ code, err }, { code: 0, err: '' }, line);
+  return out;
+}
+
+function writeLocal(name: string, content: string): void {
+  mkdirSync(dirname(join(work, name)), { recursive: true });
+  writeFileSync(join(work, name), content);
+}
+
+/** Runs `before` ahead of each call of a method, and returns the highest number of simultaneous calls so far. */
+function intercept(
+  t: TestContext,
+  method: 'setReplication' | 'setMode' | 'remove' | 'rename' | 'contentSummary',
+  before: (path: string) => Promise<unknown>,
+): () => number {
+  const original = HdfsShellFileSystem.prototype[method] as (...args: unknown[]) => Promise<never>;
+  let [running, most] = [0, 0];
+  t.mock.method(HdfsShellFileSystem.prototype, method, async function (this: unknown, ...args: [string]) {
+    most = Math.max(most, ++running);
+    await before(args[0]);
+    return original.apply(this, args).finally(() => running--);
+  });
+  return () => most;
+}
+
+/** Later files respond earlier. */
+const inReverse = (path: string): Promise<void> => setTimeout(50 - Number(/\d\d$/.exec(path)?.[0] ?? 50));
+
+before(async () => {
+  cluster = await ProcessCluster.start('--datanodes', '1', '--no-flight', ...ROOT_AS_SUPERUSER_ARGS);
+  for (const file of FILES) writeLocal(`tree/${file}`, file);
+  await good('-put tree /tree');
+});
+
+after(async () => {
+  await cluster.stop();
+  rmSync(work, { recursive: true });
+});
+
+test('calls overlap, and their output and errors have the order of the paths', async (t) => {
+  const peaks = (['setReplication', 'contentSummary', 'setMode'] as const).map((name) => intercept(t, name, inReverse));
+  assert.equal(
+    await good('-setrep 1 /tree'),
+    linesOf((file) => `Replication 1 set: /tree/${file}`),
+  );
+  assert.equal(
+    await good('-du /tree/*'),
+    linesOf((file) => `4  4  /tree/${file}`),
+  );
+  const { code, err } = await fs('-chmod 600 /tree/*/*', { environment: { HADOOP_USER_NAME: 'eve' } });
+  assert.equal(code, 1);
+  assert.equal(
+    err.replace(/': .*/g, ''),
+    linesOf((file) => `chmod: changing permissions of '/tree/${file}`),
+  );
+  for (const peak of peaks) assert.ok(peak() >= 20 && peak() <= 128, `${peak()} calls at a time`);
+});
+
+test('arguments that depend on each other follow each other', async (t) => {
+  writeLocal('one/f', 'x'.repeat(1 << 20));
+  writeLocal('two/f', 'second');
+  writeLocal('_SUCCESS', '');
+  await good('-mkdir /ordered');
+  await good('-put -f one/f two/f /ordered');
+  assert.equal(await good('-cat /ordered/f'), 'second');
+  const published: string[] = [];
+  intercept(t, 'rename', async (path) => published.push(path));
+  await good('-put tree/a _SUCCESS /ordered');
+  assert.match(published.at(-1) as string, /_SUCCESS/);
+  intercept(t, 'remove', inReverse);
+  assert.equal(await good('-rm -r -skipTrash /ordered/a/10 /ordered/a'), 'Deleted /ordered/a/10\nDeleted /ordered/a\n');
+});
+
+test('a tree fits into a quota that has room for only two open files', async () => {
+  await good('-mkdir /quota');
+  const quota = ['dfsadmin', '-setSpaceQuota', '300m', '/quota'];
+  assert.equal((await runRfsInProcess(quota, { HADOOP_CONF_DIR: cluster.description.conf })).code, 0);
+  await good('-D dfs.replication=1 -put tree/a /quota');
+  assert.match(await good('-count /quota'), /^ +2 +40 +160 /);
+  const { code, err } = await fs('-D dfs.replication=3 -put tree/b /quota');
+  assert.deepEqual([code, err.match(/quota of \/quota is exceeded/g)?.length], [1, 40]);
+  assert.match(await good('-count /quota'), /^ +3 +40 +160 /);
+});
+
+test('a terminal shows the progress, and Ctrl-C names all that was done and adds one line', async (t) => {
+  await good('-cp /tree /doomed');
+  let screen = '';
+  const write = (chunk: Buffer, _encoding: string, done: () => void): void => {
+    screen += chunk;
+    done();
+  };
+  const [stdout, stderr] = [0, 1].map(() => Object.assign(new Writable({ write }), { isTTY: true })) as [
+    Writable,
+    Writable,
+  ];
+  const interrupt = Promise.withResolvers<void>();
+  const { remove } = HdfsShellFileSystem.prototype;
+  const firstRemoved = Promise.withResolvers<void>();
+  t.mock.method(HdfsShellFileSystem.prototype, 'remove', async function (this: unknown, path: string) {
+    const result = await remove.call(this, path, false);
+    if (path !== '/doomed/a/10') return result;
+    firstRemoved.resolve();
+    return interrupt.promise.then(() => setImmediate(result));
+  });
+  const running = fs('-rm -skipTrash /doomed/*/*', { stdout, stderr, interrupted: interrupt.promise });
+  await until('the progress is shown', async () => screen.endsWith('\r\x1b[K63 paths'));
+  await firstRemoved.promise;
+  interrupt.resolve();
+  assert.equal((await running).code, 130);
+  const visible = screen.split('\n').map((line) => line.split('\r\x1b[K').at(-1));
+  const deleted = FILES.slice(0, 64).map((file) => `Deleted /doomed/${file}`);
+  assert.deepEqual(visible, [...deleted, 'rm: Interrupted after 64 paths', '']);
+  assert.match(await good('-count /doomed'), /^ +4 +56 /);
+});
