@@ -1,6 +1,3 @@
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
-import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { RFS_PROGRAM_PATH } from '@rfs/testing/cluster';
 import { option, parseOptions } from '../options/index.js';
@@ -10,6 +7,7 @@ import {
   rfsUp,
   runProgram,
   SERVER_AND_LOAD_CORES,
+  withMount,
   withScratchDirectory,
 } from '../peers/index.js';
 import { Comparison } from '../report/index.js';
@@ -23,19 +21,10 @@ const { megabytes } = options;
 
 await withScratchDirectory('mount', async (directory) => {
   const mounted = join(directory, 'mounted');
-  mkdirSync(mounted);
   const cluster = ['--no-restart', '--dir', join(directory, 'cluster'), '--datanodes', '1', '-D', 'dfs.replication=1'];
   const { description, stop } = await rfsUp(cluster, SERVER_AND_LOAD_CORES);
   process.env.HADOOP_CONF_DIR = description.conf;
-  const mount = spawn(process.execPath, [RFS_PROGRAM_PATH, 'mount', '/', mounted], {
-    stdio: ['ignore', 'pipe', 'inherit'],
-  });
-  const ended = once(mount, 'exit');
-  try {
-    await Promise.race([
-      once(mount.stdout, 'data'),
-      ended.then(() => Promise.reject(new Error('rfs mount has ended'))),
-    ]);
+  await withMount(description.conf, mounted, async (pid) => {
     const fs = `"${process.execPath}" "${RFS_PROGRAM_PATH}" fs`;
     const zeros = `dd if=/dev/zero bs=1M count=${megabytes} status=none`;
     // Each open drops the kernel's pages of the file, so every round reads from the datanode.
@@ -46,7 +35,7 @@ await withScratchDirectory('mount', async (directory) => {
       ['read', 'the mount', `cat "${mounted}/file" > /dev/null`],
     ] as const;
     const comparison = new Comparison(`${megabytes} MB`, ['rfs fs', 'the mount']);
-    const spentMs = () => cpuMs(mount.pid as number) + exitedChildrenCpuMs();
+    const spentMs = () => cpuMs(pid) + exitedChildrenCpuMs();
     for (let round = 0; round < options.rounds; round++) {
       for (const [operation, client, command] of commands) {
         const [startMs, beforeMs] = [performance.now(), spentMs()];
@@ -56,9 +45,5 @@ await withScratchDirectory('mount', async (directory) => {
       }
     }
     process.stdout.write(comparison.toMarkdown());
-  } finally {
-    mount.kill();
-    await ended;
-    await stop();
-  }
+  }).finally(stop);
 });

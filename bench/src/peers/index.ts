@@ -13,6 +13,7 @@ export { hadoopClassPath, startApache } from './apache.js';
 export { startApacheNamenodes } from './apache-namenodes.js';
 export { preparePageCacheMemory } from './memory.js';
 export { readMetrics } from './metrics.js';
+export { withMount } from './mount.js';
 export { NamenodeProcess } from './namenode-process.js';
 export type { BenchmarkedSystem, BenchmarkedSystemName } from './peer.js';
 export { APACHE_MODES, parseSystemName, SERVER_AND_LOAD_CORES, SERVER_CORE } from './peer.js';

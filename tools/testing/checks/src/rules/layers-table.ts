@@ -42,6 +42,7 @@ export const ALLOWED_PACKAGE_IMPORTS: Readonly<Record<string, readonly string[]>
     '@rfs/webhdfs',
   ],
   '@rfs/bench': [
+    'rfs-hdfs-client',
     '@rfs/base',
     '@rfs/protocol',
     '@rfs/client',
