@@ -13,3 +13,4 @@ export {
 export type { FuseLock } from './requests.js';
 export { SerialQueue } from './serial-queue.js';
 export { type ErrorMapper, FuseSession, type KernelCache } from './session.js';
+export { createInspectionTest, type InspectionTest } from './system-calls.js';

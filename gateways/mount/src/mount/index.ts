@@ -1,7 +1,14 @@
 import type { Logger } from '@rfs/base/log';
 import type { FileStatus } from '@rfs/client/dfs';
 import { Spool, type SpoolOptions } from '../files/index.js';
-import { ErrnoError, type ErrorMapper, FuseDevice, FuseSession, mountDeviceNumberAt } from '../fuse/index.js';
+import {
+  createInspectionTest,
+  ErrnoError,
+  type ErrorMapper,
+  FuseDevice,
+  FuseSession,
+  mountDeviceNumberAt,
+} from '../fuse/index.js';
 import {
   type ChangeEvent,
   createFuseFileSystem,
@@ -11,7 +18,7 @@ import {
   type MountContextOptions,
 } from '../operations/index.js';
 
-export interface MountOptions extends Omit<MountContextOptions, 'spool' | 'device'> {
+export interface MountOptions extends Omit<MountContextOptions, 'spool' | 'device' | 'isInspecting'> {
   /** The directory in the cluster. */
   readonly root: FileStatus;
   /** The local directory, as an absolute path. */
@@ -44,6 +51,7 @@ export async function startMount(options: MountOptions): Promise<Mount> {
   const context = new MountContext(options.root, session, {
     ...options,
     spool,
+    isInspecting: createInspectionTest(options.clock),
     device: await mountDeviceNumberAt(options.directory),
   });
   return {

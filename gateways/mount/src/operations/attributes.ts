@@ -61,7 +61,10 @@ export function attributeOperations(context: MountContext) {
       try {
         await context.refresh(inode, client);
       } catch (error) {
-        if (errnoOf(error)?.errno !== 'ESTALE' || file === undefined || file.state === 'stale') throw error;
+        if (errnoOf(error)?.errno !== 'ESTALE') throw error;
+        // The kernel repeats the lookup, which must not be answered from memory.
+        inodes.changed(inode);
+        if (file === undefined || file.state === 'stale') throw error;
         // fstat(2) must work for a deleted file. The file's name is invalidated, so that the kernel looks it up again.
         if (inode.place !== undefined) void context.kernel.invalidateName(inode.place.parent.id, inode.place.name);
         inodes.unplace(inode);

@@ -1,7 +1,14 @@
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import { type Inode, InodeTable, OpenFile, type OpenFileDeps, type OpenFileHandle } from '../files/index.js';
-import { ErrnoError, type KernelCache, type LookupReply, type StatAttributes } from '../fuse/index.js';
+import {
+  ErrnoError,
+  type InspectionTest,
+  type KernelCache,
+  type LookupReply,
+  type StatAttributes,
+} from '../fuse/index.js';
 import { FileLocks } from '../locks/index.js';
+import { RecentNames } from './recent-names.js';
 
 /** The names and numbers of the users, or of the groups, of this machine. */
 export interface UidGidNameMap {
@@ -14,13 +21,15 @@ export interface MountContextOptions extends OpenFileDeps {
   readonly clientOf: (uid: number) => DfsClient;
   readonly users: UidGidNameMap;
   readonly groups: UidGidNameMap;
-  /** How long the kernel may cache attributes, unless the change feed invalidates them earlier. */
+  /** How long attributes and the names of a listing are cached, unless the change feed invalidates them earlier. */
   readonly cacheMs: number;
   /**
    * Lets the kernel cache names too. Until the event of a rename arrives, a path then leads into the renamed directory.
    * The mount cannot refuse that, because a request does not tell whether it came through a name or a descriptor.
    */
   readonly cachesNames: boolean;
+  /** Decides whether a lookup may be answered with a recent name. */
+  readonly isInspecting: InspectionTest;
   /** Allows access by all local users, not only by the user who mounted. */
   readonly allowsOthers: boolean;
   readonly isReadOnly?: boolean;
@@ -55,6 +64,7 @@ export class MountContext {
   readonly options: MountContextOptions;
   readonly inodes: InodeTable;
   readonly kernel: KernelCache;
+  readonly recentNames: RecentNames;
   /** The open files, by the number that the kernel sends with each request. */
   readonly descriptors = new HandleTable<KernelFileHandle>();
   /** The locks of the open files for which one was requested. */
@@ -64,6 +74,7 @@ export class MountContext {
   constructor(root: FileStatus, kernel: KernelCache, options: MountContextOptions) {
     this.inodes = new InodeTable(root);
     this.kernel = kernel;
+    this.recentNames = new RecentNames(options.clock, options.cacheMs);
     this.options = options;
   }
 

@@ -4,7 +4,7 @@ import { FILE_TYPE_MODE_BITS, HandleTable, type MountContext } from './context.j
 
 /** The operations that list directories. The kernel does not cache listings, so each one is fetched anew. */
 export function directoryOperations(context: MountContext) {
-  const { inodes } = context;
+  const { inodes, recentNames } = context;
   const { clock, cacheMs } = context.options;
   const handles = new HandleTable<{ readonly listing: OpenDirectoryListing; readonly openedMs: number }>();
 
@@ -17,7 +17,8 @@ export function directoryOperations(context: MountContext) {
       return { handle: handles.add({ listing, openedMs: clock.monotonicMs() }), isDirect: false };
     },
 
-    async readdirplus({ nodeId, handle, offset, sizeBytes }) {
+    async readdirplus(request) {
+      const { nodeId, handle, offset, sizeBytes } = request;
       const directory = inodes.get(nodeId);
       const { listing, openedMs } = handles.get(handle);
       const entries = await listing.read(offset, sizeBytes);
@@ -25,9 +26,12 @@ export function directoryOperations(context: MountContext) {
       const isRecent = clock.monotonicMs() - openedMs < cacheMs;
       const isUnchanged = (inode: Inode | undefined) =>
         inode === undefined || (inode.changedAt <= listing.version && context.openFileOf(inode) === undefined);
+      const asked = { version: listing.version, askedMs: openedMs };
+      recentNames.listing(request);
       return entries.map(({ name, status }, at): DirectoryEntry => {
         const isCurrent = isRecent && isUnchanged(directory) && isUnchanged(inodes.known(status));
         const entry = isCurrent && name !== '.' && name !== '..' ? context.enter(directory, name, status) : undefined;
+        if (entry !== undefined) recentNames.remember(request, inodes.get(entry.nodeId), asked);
         // Programs skip entries with the number 0, and `.snapshot` has no number.
         const inodeNumber = entry?.attributes.inodeNumber ?? Math.max(1, status.fileId);
         return { name, inodeNumber, mode: FILE_TYPE_MODE_BITS[status.kind], nextOffset: offset + at + 1, entry };

@@ -8,7 +8,7 @@ import type { DfsClient } from '@rfs/client/dfs';
 import type { Errno } from '@rfs/client/errno';
 import { dfsClientOf, ProcessCluster, runRfsInProcess } from '@rfs/testing/cluster';
 import { Spool } from '../files/index.js';
-import type { OpenReply } from '../fuse/index.js';
+import type { InspectionTest, OpenReply } from '../fuse/index.js';
 import { createFuseFileSystem, errnoOf, MountContext } from './index.js';
 
 /** Their numbers on Linux. */
@@ -67,6 +67,7 @@ interface Options {
   readonly maxFileBytes?: number;
   readonly allowsOthers?: boolean;
   readonly cachesNames?: boolean;
+  readonly isInspecting?: InspectionTest;
 }
 
 /** A mount of a directory. Its clock stands still. The local user with the id N is `userN` in the cluster. */
@@ -88,6 +89,7 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
     cacheMs: 1000,
     cachesNames,
     allowsOthers,
+    isInspecting: options.isInspecting ?? (async () => false),
   });
   const files = createFuseFileSystem(context);
 

@@ -16,9 +16,31 @@ export function newFileOptions({ mode, umask }: { readonly mode: number; readonl
 
 /** The operations that find, make, move and remove names. */
 export function namespaceOperations(context: MountContext) {
-  const { inodes } = context;
+  const { inodes, recentNames } = context;
+  const { clock, isInspecting } = context.options;
 
   async function lookup(request: FuseRequestOf<'lookup'>): Promise<LookupReply> {
+    const recalled = await lookupInMemory(request);
+    if (recalled !== undefined) return recalled;
+    const asked = { version: inodes.version, askedMs: clock.monotonicMs() };
+    const entry = await lookupInCluster(request);
+    recentNames.remember(request, inodes.get(entry.nodeId), asked);
+    return entry;
+  }
+
+  /** Answers with a recent name, but only for a system call that can neither change nor hold on to what it finds. */
+  async function lookupInMemory(request: FuseRequestOf<'lookup'>): Promise<LookupReply | undefined> {
+    const { nodeId, name, threadId } = request;
+    const parent = inodes.get(nodeId);
+    if (recentNames.recall(request, parent, name) === undefined || !(await isInspecting(threadId))) return undefined;
+    // The name may have changed during the test.
+    const recent = recentNames.recall(request, parent, name);
+    if (recent === undefined || context.openFileOf(recent.inode) !== undefined) return undefined;
+    const entry = context.enter(parent, name, recent.inode.status);
+    return { ...entry, validMs: 0, attributes: { ...entry.attributes, validMs: recent.validMs } };
+  }
+
+  async function lookupInCluster(request: FuseRequestOf<'lookup'>): Promise<LookupReply> {
     const { inode: parent, client } = context.target(request);
     const { name } = request;
     const { version } = inodes;
@@ -45,7 +67,7 @@ export function namespaceOperations(context: MountContext) {
     const { inode: parent, client } = context.writableTarget(request);
     await call(client, parent.addressOf(request.name));
     inodes.changed(parent);
-    return lookup(request);
+    return lookupInCluster(request);
   }
 
   /**

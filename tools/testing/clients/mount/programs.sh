@@ -65,6 +65,11 @@ echo lost > "$a/log"; cp "$a/.snapshot/monday/log" "$a/log"
 same "$(ls "$a/.snapshot") $(xargs < "$a/log")" "monday new first second" "a file comes back from .snapshot"
 fails_with "Read-only" "a snapshot cannot be changed" touch "$a/.snapshot/monday/log"
 
+# Events have paths, so a mount whose directory has been renamed gets none.
+mkdir "$a/mounted"; start_mount deaf /data/mounted --cache-seconds 3600; mv "$a/mounted" "$a/names"
+"$python" "$here/names.py" "$work/deaf" "$a/names"
+fusermount3 -u "$work/deaf"; wait "${mount_pids[2]}"
+
 "$rfs" dfsadmin -setSpaceQuota 1g /data
 same "$(df -B1M --output=size "$a" | xargs)" "1M-blocks 1024" "df shows the quota"
 mkdir "$a/small"; "$rfs" dfsadmin -setSpaceQuota 1k /data/small
