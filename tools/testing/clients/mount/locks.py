@@ -47,7 +47,7 @@ for path in here, there:
 print("ok flock waits for the holder on either mount, and a signal ends the wait")
 
 for journal in "delete", "wal":
-    first, second, remote = (sqlite3.connect(f"{m}/locks/{journal}.db", 0, isolation_level=None) for m in (a, a, b))
+    first, second, remote = (sqlite3.connect(f"{m}/locks/{journal}.db", timeout=0, isolation_level=None) for m in (a, a, b))
     first.execute(f"pragma journal_mode = {journal}").fetchall()
     first.execute("create table t(n)")
     first.execute("begin immediate").execute("insert into t values (1)")
