@@ -28,8 +28,8 @@ export interface MountContextOptions extends OpenFileDeps {
    * The mount cannot refuse that, because a request does not tell whether it came through a name or a descriptor.
    */
   readonly cachesNames: boolean;
-  /** Decides whether a lookup may be answered with a recent name. */
-  readonly isInspecting: InspectionTest;
+  /** Decides whether a lookup may be answered with a recent name. Without it, none is. */
+  readonly isInspecting?: InspectionTest | undefined;
   /** Allows access by all local users, not only by the user who mounted. */
   readonly allowsOthers: boolean;
   readonly isReadOnly?: boolean;

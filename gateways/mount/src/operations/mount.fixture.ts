@@ -89,7 +89,7 @@ async function mount(clientOf: (uid: number) => DfsClient, directory: string, pa
     cacheMs: 1000,
     cachesNames,
     allowsOthers,
-    isInspecting: options.isInspecting ?? (async () => false),
+    isInspecting: options.isInspecting,
   });
   const files = createFuseFileSystem(context);
 

@@ -32,7 +32,7 @@ export function namespaceOperations(context: MountContext) {
   async function lookupInMemory(request: FuseRequestOf<'lookup'>): Promise<LookupReply | undefined> {
     const { nodeId, name, threadId } = request;
     const parent = inodes.get(nodeId);
-    if (recentNames.recall(request, parent, name) === undefined || !(await isInspecting(threadId))) return undefined;
+    if (recentNames.recall(request, parent, name) === undefined || !(await isInspecting?.(threadId))) return undefined;
     // The name may have changed during the test.
     const recent = recentNames.recall(request, parent, name);
     if (recent === undefined || context.openFileOf(recent.inode) !== undefined) return undefined;
