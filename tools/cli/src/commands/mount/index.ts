@@ -46,7 +46,7 @@ export const mountCommand: Command = {
       .option('cache-seconds', {
         type: 'number',
         default: 5,
-        describe: 'how long the kernel caches attributes, unless the change feed invalidates them',
+        describe: 'how long attributes and listed names are cached, unless the change feed invalidates them',
       })
       .option('cache-names', {
         type: 'boolean',
