@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { randomFillSync } from 'node:crypto';
 import { mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { connect, type HdfsFileSystem } from 'rfs-hdfs-client';
+import { connect, type FileSystem } from 'rfs-hdfs-client';
 import { oneOf, option, parseNumber, parseOptions } from '../options/index.js';
 import {
   hadoopClassPath,
@@ -42,7 +42,7 @@ const BUCKET = '/everyday';
 interface Side {
   readonly name: InterfaceName;
   readonly user: by.UserInterface;
-  readonly fs: HdfsFileSystem;
+  readonly fs: FileSystem;
 }
 
 interface Tree {
@@ -146,7 +146,7 @@ async function measure({ user, fs }: Side, tree: Tree, hasSnapshots: boolean): P
 }
 
 /** Throws unless the operation has had its effect. */
-async function check(fs: HdfsFileSystem, operation: by.Operation, tree: Tree, trees: by.Trees): Promise<void> {
+async function check(fs: FileSystem, operation: by.Operation, tree: Tree, trees: by.Trees): Promise<void> {
   const { stored, copied, downloaded } = trees;
   const expected = [tree.fileCount, tree.size];
   if (operation === 'upload' || operation === 'copy') {

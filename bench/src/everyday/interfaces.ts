@@ -2,7 +2,7 @@ import { createReadStream, createWriteStream, mkdirSync, readdirSync } from 'nod
 import { dirname, join, relative } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { forEachConcurrently } from '@rfs/base/collections';
-import type { HdfsFileSystem } from 'rfs-hdfs-client';
+import type { FileSystem } from 'rfs-hdfs-client';
 import { type BenchmarkedS3Server, runProgram } from '../peers/index.js';
 
 /** The places of one round. `stored` and `copied` are in the cluster, and begin with a bucket. */
@@ -74,7 +74,7 @@ export function s3(
 }
 
 /** A running program. It loops over the files itself where the client has no call for a tree. */
-export function nodeClient(fs: HdfsFileSystem): UserInterface {
+export function nodeClient(fs: FileSystem): UserInterface {
   const below = (directory: string): Promise<string[]> => fs.readdir(directory, { recursive: true });
   const list = (directory: string) => fs.readdir(directory, { recursive: true, withFileTypes: true });
   return {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { Writable } from 'node:stream';
+import { Readable, Writable } from 'node:stream';
 import { after, before, type TestContext, test } from 'node:test';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { ProcessCluster, runRfsInProcess, until } from '@rfs/testing/cluster';
@@ -22,6 +22,11 @@ async function good(line: string): Promise<string> {
   const { code, err, out } = await fs(line);
   assert.deepEqual({ code, err }, { code: 0, err: '' }, line);
   return out;
+}
+
+async function setQuota(...args: string[]): Promise<void> {
+  const { code, err } = await runRfsInProcess(['dfsadmin', ...args], { HADOOP_CONF_DIR: cluster.description.conf });
+  assert.equal(code, 0, err);
 }
 
 function writeLocal(name: string, content: string): void {
@@ -85,6 +90,11 @@ test('arguments that depend on each other follow each other', async (t) => {
   await good('-mkdir /ordered');
   await good('-put -f one/f two/f /ordered');
   assert.equal(await good('-cat /ordered/f'), 'second');
+  await good('-mkdir /ordered/two');
+  await good('-touchz /ordered/two/f');
+  await good('-rm -skipTrash /ordered/f');
+  await good(`-cp -f file://${work}/two /ordered/two/f /ordered`);
+  assert.equal(await good('-cat /ordered/f'), 'second');
   const published: string[] = [];
   intercept(t, 'rename', async (path) => published.push(path));
   await good('-put tree/a _SUCCESS /ordered');
@@ -95,13 +105,40 @@ test('arguments that depend on each other follow each other', async (t) => {
 
 test('a tree fits into a quota that has room for only two open files', async () => {
   await good('-mkdir /quota');
-  const quota = ['dfsadmin', '-setSpaceQuota', '300m', '/quota'];
-  assert.equal((await runRfsInProcess(quota, { HADOOP_CONF_DIR: cluster.description.conf })).code, 0);
+  await setQuota('-setSpaceQuota', '300m', '/quota');
   await good('-D dfs.replication=1 -put tree/a /quota');
   assert.match(await good('-count /quota'), /^ +2 +40 +160 /);
   const { code, err } = await fs('-D dfs.replication=3 -put tree/b /quota');
   assert.deepEqual([code, err.match(/quota of \/quota is exceeded/g)?.length], [1, 40]);
   assert.match(await good('-count /quota'), /^ +3 +40 +160 /);
+});
+
+test('a replacement fits into a name quota that has no room for several temporary files', async () => {
+  await good('-mkdir /names');
+  await good('-put tree/c /names');
+  for (const file of FILES.filter((each) => each.startsWith('c/'))) writeLocal(`grown/${file}`, file);
+  writeLocal('grown/c/z/1/2/f', 'new');
+  await setQuota('-setQuota', '47', '/names');
+  await good('-put -f grown/c /names');
+  assert.match(await good('-count /names'), /^ +5 +41 /);
+});
+
+test('a move of a directory ends before that of a link to it begins', async () => {
+  for (const file of FILES.slice(0, 40)) writeLocal(`linked/${file}`, file);
+  symlinkSync('a', join(work, 'linked/latest'));
+  await good('-mkdir /linked');
+  const { err } = await fs('-moveFromLocal linked/a linked/latest /linked');
+  assert.match(err, /^moveFromLocal: File \S+latest does not exist\n$/);
+  assert.match(await good('-count /linked'), /^ +3 +40 /);
+});
+
+test('rm -safely takes one piped answer for each question', async () => {
+  await good('-cp /tree /asked');
+  const stdin = Readable.from([Buffer.from('y\nn\ny\n')]);
+  const { out } = await fs('-D hadoop.shell.safely.delete.limit.num.files=5 -rm -r -skipTrash -safely /asked/*', {
+    stdin,
+  });
+  assert.equal(out, 'Deleted /asked/a\nDeleted /asked/c\n');
 });
 
 test('a terminal shows the progress, and Ctrl-C names all that was done and adds one line', async (t) => {
@@ -111,10 +148,7 @@ test('a terminal shows the progress, and Ctrl-C names all that was done and adds
     screen += chunk;
     done();
   };
-  const [stdout, stderr] = [0, 1].map(() => Object.assign(new Writable({ write }), { isTTY: true })) as [
-    Writable,
-    Writable,
-  ];
+  const terminal = (): Writable => Object.assign(new Writable({ write }), { isTTY: true });
   const interrupt = Promise.withResolvers<void>();
   const { remove } = HdfsShellFileSystem.prototype;
   const firstRemoved = Promise.withResolvers<void>();
@@ -124,7 +158,11 @@ test('a terminal shows the progress, and Ctrl-C names all that was done and adds
     firstRemoved.resolve();
     return interrupt.promise.then(() => setImmediate(result));
   });
-  const running = fs('-rm -skipTrash /doomed/*/*', { stdout, stderr, interrupted: interrupt.promise });
+  const running = fs('-rm -skipTrash /doomed/*/*', {
+    stdout: terminal(),
+    stderr: terminal(),
+    interrupted: interrupt.promise,
+  });
   await until('the progress is shown', async () => screen.endsWith('\r\x1b[K63 paths'));
   await firstRemoved.promise;
   interrupt.resolve();

@@ -41,6 +41,11 @@ export class MoveFromLocalCommand extends PutCommand {
     this.durable = true;
   }
 
+  /** A link can lead into a directory that is being emptied. */
+  protected override conflicts(source: PathItem, earlier: PathItem): boolean {
+    return this.canDescend(source) || this.canDescend(earlier) || super.conflicts(source, earlier);
+  }
+
   protected override async transfer(source: PathItem, destination: PathItem): Promise<void> {
     if (destination.status?.kind === 'directory') throw pathExistsError(destination.toString());
     await checkDistinct(source, destination);

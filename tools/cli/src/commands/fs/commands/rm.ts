@@ -29,6 +29,7 @@ export const rmCommandInfo: FsCommandInfo = {
 export class RmCommand extends FsShellCommand {
   protected alwaysRecursive = false;
   private options!: ParsedFsOptions;
+  private answers: AsyncIterator<string> | undefined;
 
   protected override takeOptions(args: string[]): void {
     this.options = takeFsOptions(args, { min: 1, flags: ['f', 'r', 'R', 'skipTrash', 'safely'] });
@@ -100,13 +101,8 @@ export class RmCommand extends FsShellCommand {
 
   /** Reads one line of standard input; undefined at its end. */
   private async readLine(): Promise<string | undefined> {
-    const lines = createInterface({ input: Readable.from(this.shell.stdin) });
-    try {
-      for await (const line of lines) return line;
-      return undefined;
-    } finally {
-      lines.close();
-    }
+    this.answers ??= createInterface({ input: Readable.from(this.shell.stdin) })[Symbol.asyncIterator]();
+    return (await this.answers.next()).value;
   }
 }
 

@@ -2,8 +2,8 @@ import { FailureError } from '@rfs/base/failure';
 import { errnoOfFailure } from '@rfs/client/errno';
 
 /**
- * Limits the number of files that are copied at the same time. An open file reserves a whole block of its quota and its
- * disks. So a copy that lacks room beside others is repeated alone, and all later ones run alone too.
+ * Limits the number of files that are copied at the same time. An open file takes a name and a whole block of its
+ * quotas and disks. So a copy that lacks room beside others is repeated alone, and all later ones run alone too.
  */
 export class CopySlots {
   private maxCopies: number;

@@ -1,10 +1,11 @@
 import { posix } from 'node:path';
+import { isPathWithin } from '@rfs/base/text';
 import type { FileStatus } from '@rfs/client/dfs';
 import { PRIVATE_FILE_MODE } from '@rfs/client/replacing';
 import { aclFromModeAndEntries } from '@rfs/protocol/attributes';
 import { XAttrProto_XAttrNamespaceProto as XAttrNamespace } from '@rfs/protocol/messages';
 import type { ByteSource, ShellFileSystem } from '../filesystems/contract.js';
-import { baseName } from '../model/path.js';
+import { baseName, joinPath } from '../model/path.js';
 import { globPathItems, type PathItem, resolveLocalPathItem, resolvePathItem } from '../model/path-item.js';
 import { aclAndXAttrApiOf } from './attributes.js';
 import { FsShellCommand, OVERLAPPING_ITEMS } from './command.js';
@@ -79,12 +80,16 @@ export abstract class CommandWithDestination extends FsShellCommand {
     this.maxOverlapping = copies === 1 ? 1 : Math.max(copies, OVERLAPPING_ITEMS);
   }
 
-  /** Sources can have the same destination, also through a file system that ignores case. */
+  /** One source can be in the destination of another, or have the same one, also in a file system that ignores case. */
   protected override conflicts(source: PathItem, earlier: PathItem): boolean {
     const [name, earlierName] = [baseName(source.path), baseName(earlier.path)];
     // Readers take a file such as _SUCCESS as the sign that the files before it are complete.
     if (name.startsWith('_') || name.toLowerCase() === earlierName.toLowerCase()) return true;
-    return source.status?.isSpecial || earlier.status?.isSpecial || super.conflicts(source, earlier);
+    if (source.status?.isSpecial || earlier.status?.isSpecial) return true;
+    if (source.parent !== undefined) return false;
+    const isInCopyOf = ({ path }: PathItem, other: string): boolean =>
+      isPathWithin(path, joinPath(this.target.path, other));
+    return isInCopyOf(source, earlierName) || isInCopyOf(earlier, name) || super.conflicts(source, earlier);
   }
 
   protected override async processArguments(items: PathItem[]): Promise<void> {
@@ -135,7 +140,9 @@ export abstract class CommandWithDestination extends FsShellCommand {
     const target = await this.destinationOf(source);
     checkRaw(source, target);
     if (!target.exists) {
-      if (!(await target.files.mkdirs(target.path))) throw pathIoError(target.toString(), { operation: 'mkdir' });
+      await this.slots.run(async () => {
+        if (!(await target.files.mkdirs(target.path))) throw pathIoError(target.toString(), { operation: 'mkdir' });
+      });
       if (this.durable) await syncEntry(target);
       await target.refresh();
     } else if (target.existing().kind !== 'directory') {
