@@ -6,4 +6,4 @@ export { PerUserPermits } from './per-user-permits.js';
 export { RecentMap } from './recent-map.js';
 export { RingBuffer } from './ring.js';
 export { RoundRobinQueue } from './round-robin.js';
-export { ConcurrencyLimit, forEachConcurrently, TaskPool } from './task-pool.js';
+export { ConcurrencyLimit, forEachConcurrently } from './task-pool.js';

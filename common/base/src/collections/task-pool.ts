@@ -12,7 +12,7 @@ export class ConcurrencyLimit {
 }
 
 /** Runs a limited number of tasks at a time. A caller with another task waits until one has ended. */
-export class TaskPool {
+class TaskPool {
   private readonly limit: ConcurrencyLimit;
   private readonly running = new Set<Promise<void>>();
   private readonly waiting: (() => void)[] = [];
