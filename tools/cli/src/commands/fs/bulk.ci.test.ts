@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { Readable, Writable } from 'node:stream';
 import { after, before, type TestContext, test } from 'node:test';
-import { setImmediate, setTimeout } from 'node:timers/promises';
+import { setImmediate } from 'node:timers/promises';
 import { ProcessCluster, runRfsInProcess, until } from '@rfs/testing/cluster';
 import { HdfsShellFileSystem } from './filesystems/hdfs.js';
 import type { FsShellDeps } from './run.js';
@@ -50,8 +50,10 @@ function intercept(
   return () => most;
 }
 
-/** Later files respond earlier. */
-const inReverse = (path: string): Promise<void> => setTimeout(50 - Number(/\d\d$/.exec(path)?.[0] ?? 50));
+/** The calls for later files are sent earlier. */
+async function inReverse(path: string): Promise<void> {
+  for (let turn = Number(/\d\d$/.exec(path)?.[0] ?? 50); turn < 50; turn++) await setImmediate();
+}
 
 before(async () => {
   cluster = await ProcessCluster.start('--datanodes', '1', '--no-flight', ...ROOT_AS_SUPERUSER_ARGS);

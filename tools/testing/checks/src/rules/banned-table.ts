@@ -311,6 +311,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     kinds: ['fs'],
     reason: 'asks /proc about the process that closes a file',
   },
+  {
+    path: 'gateways/mount/src/fuse/system-calls.ts',
+    kinds: ['fs'],
+    reason: 'asks /proc in which system call a thread waits',
+  },
   { path: 'tools/cli/src/commands/doctor/index.ts', kinds: ['connection'], reason: 'checks name resolution' },
   { path: 'tools/cli/src/users.ts', kinds: ['fs'], reason: 'the users and groups of this machine' },
   { path: 'tools/rfs/src/program/program-options.ts', kinds: ['fs'], reason: 'the directory that the user names' },
