@@ -61,6 +61,7 @@ test('text shows Avro files with the names and defaults that only Java accepts',
     { name: '1st_2d_', type: { type: 'enum', name: 'is-on', symbols: ['n/a', 'a.b'] }, aliases: ['a b'] },
     { name: '__proto__', type: ['is-on', 'null'], default: null },
     { name: 'a.b', type: { type: 'map', values: { type: 'web-shop.is-on' } } },
+    { name: '', type: 'null' },
   ];
   const schema = JSON.stringify({ type: 'record', name: 'Row', namespace: 'web-shop', fields });
   const record = Buffer.concat([...[5, 1, 0, 0, 1].map(long), text('a_2d_b'), long(0), long(0)]);
@@ -68,7 +69,7 @@ test('text shows Avro files with the names and defaults that only Java accepts',
   const header = [Buffer.from('Obj\x01'), long(1), text('avro.schema'), text(schema), long(0), sync];
   assert.equal(
     await shown('lenient', Buffer.concat([...header, long(1), long(record.length), record, sync])),
-    '{"größe":5,"1st_2d_":"a.b","__proto__":{"web-shop.is-on":"n/a"},"a.b":{"a_2d_b":"n/a"}}\n',
+    '{"größe":5,"1st_2d_":"a.b","__proto__":{"web-shop.is-on":"n/a"},"a.b":{"a_2d_b":"n/a"},"":null}\n',
   );
 });
 

@@ -59,17 +59,17 @@ function lenient(schema: Schema): unknown {
   };
 }
 
-/** Replaces each character that a name may not have, and `_`, with its code: `a-b` becomes `a_2d_b`. */
+/** Replaces each character that a name may not have, and `_`, with its code: `a-b` becomes `a_2d00_b`, and no name `__`. */
 function escapedName(name: string): string {
-  return name.replace(/^\d|[^A-Za-z\d]/g, (found) => `_${found.charCodeAt(0).toString(16)}_`);
+  return name.replace(/^\d|^$|[^A-Za-z\d]/g, (found) => `_${Buffer.from(found, 'utf16le').toString('hex')}_`);
 }
 
 function escapedFullName(name: string): string {
-  return name.split('.').map(escapedName).join('.');
+  return name.replace(/[^.]+/g, escapedName);
 }
 
 function originalName(name: string): string {
-  return name.replace(/_([\da-f]+)_/g, (_, code: string) => String.fromCharCode(Number.parseInt(code, 16)));
+  return name.replace(/_([\da-f]*)_/g, (_, code: string) => Buffer.from(code, 'hex').toString('utf16le'));
 }
 
 /** The first `count` records of a block, each as Java's JsonEncoder writes it. Throws MalformedBytes. */
