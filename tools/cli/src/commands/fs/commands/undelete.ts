@@ -1,5 +1,6 @@
 import { types } from '@rfs/base/config';
 import { parseCounter } from '@rfs/base/ids';
+import { escapeGlob } from '@rfs/base/text';
 import type { DfsUndelete } from '@rfs/client/dfs';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
@@ -123,6 +124,10 @@ export class UndeleteCommand extends FsShellCommand {
       this.report(error);
       if (await this.showOtherCopies(item, 'restore')) return;
       this.warn(`No trash or snapshot that you can read has ${path}`);
+      if (escapeGlob(path) !== path)
+        this.warn(
+          'Wildcards are not expanded, because deleted entries cannot match. Use -list or -since on the directory',
+        );
       return;
     }
     if (copy !== undefined) this.warn(`The trash has another version of ${path}, at ${copy.status.path}`);

@@ -43,6 +43,7 @@ test('the version that was deleted last is restored, from the trash, a checkpoin
   for (const version of ['4', '3', '2', '1'])
     assert.equal(await run('-undelete /a/f', `-mv /a/f /a/${version}`, `-cat /a/${version}`), version);
   assert.match(await followAdvice('-undelete /a/f'), /No trash or snapshot that you can read has \/a\/f/);
+  assert.match(await followAdvice('-undelete /a/f*'), /Wildcards are not expanded/);
   await run('-put - /a/g < old', '-put -f - /a/g < new', '-rm /a/g');
   assert.equal(await run('-undelete /a/g', '-cat /a/g'), 'new');
 });
