@@ -1,10 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 
-/** A task whose turn has not come works on at most this many items, so that its held output stays small. */
+/** A task that is not due works on at most this many items, so that its held output stays small. */
 const MAX_ITEMS_AHEAD = 32;
 
 /** The place of a task in the order of the output. It is due when all earlier tasks have ended. */
-class Turn {
+class OutputSlot {
   isDue = false;
   aheadCount = 0;
   readonly held: (() => void)[] = [];
@@ -27,18 +27,18 @@ export interface Overlap<T> {
 }
 
 /**
- * Overlaps the work on a tree, and orders its output as if one item had followed another, depth first. Only tasks whose
- * turn has come start further tasks, so at most `maxItems` run for each level of the tree.
+ * Overlaps the work on a tree, and orders its output as if one item had followed another, depth first. Only tasks that
+ * are due start further tasks, so at most `maxItems` run for each level of the tree.
  */
 export class OrderedTasks {
-  private readonly turns = new AsyncLocalStorage<Turn>({ defaultValue: new Turn().begin() });
+  private readonly slots = new AsyncLocalStorage<OutputSlot>({ defaultValue: new OutputSlot().begin() });
   private failure: { readonly error: unknown } | undefined;
 
   /** Runs `action` as soon as all earlier tasks have ended. It must not throw, or use this object. */
   inOrder(action: () => void): void {
-    const turn = this.turns.getStore() as Turn;
-    if (turn.isDue) action();
-    else turn.held.push(action);
+    const slot = this.slots.getStore() as OutputSlot;
+    if (slot.isDue) action();
+    else slot.held.push(action);
   }
 
   /**
@@ -51,7 +51,7 @@ export class OrderedTasks {
     { maxItems, conflicts }: Overlap<T>,
     work: (item: T) => Promise<void>,
   ): Promise<void> {
-    const own = this.turns.getStore() as Turn;
+    const own = this.slots.getStore() as OutputSlot;
     const attempt = (item: T): Promise<void> =>
       work(item).catch((error) => {
         this.failure ??= { error };
@@ -66,9 +66,9 @@ export class OrderedTasks {
         await window.findLast((earlier) => conflicts(item, earlier.item))?.ended;
         if (this.failure !== undefined) break;
         if (own.isDue) {
-          const turn = new Turn();
-          const running = this.turns.run(turn, attempt, item);
-          allEnded = allEnded.then(() => turn.begin()).then(() => running);
+          const slot = new OutputSlot();
+          const running = this.slots.run(slot, attempt, item);
+          allEnded = allEnded.then(() => slot.begin()).then(() => running);
           window.push({ item, ended: allEnded });
         } else await attempt(item);
       }
