@@ -26,7 +26,7 @@ export interface DirectoryCalls {
   opendir(path: string, options?: ListOptions): Promise<Dir> & AsyncIterable<Dirent>;
   /** Moves a file or directory atomically. It replaces a file or an empty directory at `newPath`. */
   rename(oldPath: string, newPath: string, options?: Abortable): Promise<void>;
-  /** Copies a file, or with `recursive` a directory, through this process. It copies modes, and creates the parents of `dest`. */
+  /** Copies a file, or with `recursive` a directory, through this process. It copies modes, and creates the parents of `dest`. It fills a new directory with 16 files at a time. */
   cp(src: string, dest: string, options?: CopyOptions): Promise<void>;
   /** Deletes a file, or with `recursive` a whole directory in one atomic step. With `force` a missing path is no error. No trash is used. */
   rm(path: string, options?: Abortable & { recursive?: boolean; force?: boolean }): Promise<void>;

@@ -1,7 +1,9 @@
 import { posix } from 'node:path';
+import { ConcurrencyLimit, forEachConcurrently } from '@rfs/base/collections';
+import { CONCURRENT_COPIES, CopySlots } from '@rfs/client/copying';
 import type { DfsClient, FileStatus } from '@rfs/client/dfs';
 import type { CopyOptions } from '../api/index.js';
-import { copyFile, SUPPORTED_COPY_FLAGS } from '../files/index.js';
+import { copyFile, isExclusiveCopy, SUPPORTED_COPY_FLAGS } from '../files/index.js';
 import {
   catchErrorCode,
   checkInteger,
@@ -40,13 +42,19 @@ export async function copyTree(
   );
 }
 
-/** One call of `cp`. It copies one entry at a time, so no work continues after a failure. */
+/**
+ * One call of `cp`. The entries of a directory that it has created are copied concurrently, because no old file or source
+ * can be among their targets. All others follow each other. It ends only when no work is running.
+ */
 class TreeCopy {
   private readonly session: Session;
   private readonly client: DfsClient;
   private readonly options: CopyOptions;
   /** The inode ids of the target directories. A source among them would be copied into itself endlessly. */
   private readonly targets = new Set<number>();
+  private readonly limit = new ConcurrencyLimit(CONCURRENT_COPIES);
+  private readonly slots = new CopySlots(CONCURRENT_COPIES);
+  private hasFailed = false;
 
   constructor(session: Session, client: DfsClient, options: CopyOptions) {
     this.session = session;
@@ -54,8 +62,11 @@ class TreeCopy {
     this.options = options;
   }
 
-  /** @param src the source path as the caller wrote it, which is passed to `filter`. The same applies to `dest` */
-  async copy(src: string, dest: string, listed?: FileStatus): Promise<void> {
+  /**
+   * @param src the source path as the caller wrote it, which is passed to `filter`. The same applies to `dest`
+   * @param overlaps other entries are being copied at the same time
+   */
+  async copy(src: string, dest: string, listed?: FileStatus, overlaps = false): Promise<void> {
     const { session, client } = this;
     const { filter, dereference, force = true, errorOnExist, mode = 0, preserveTimestamps } = this.options;
     const [from, to] = [session.resolve(src), session.resolve(dest)];
@@ -78,7 +89,8 @@ class TreeCopy {
       await client.mkdirs(posix.dirname(to)).catch(isFile);
     }
     if (source.linkTarget !== undefined) return this.copyLink(source.path, source.linkTarget, to, target);
-    await copyFile(session, client, source, to, mode);
+    const copyBytes = (): Promise<void> => copyFile(session, client, source, to, mode);
+    await (overlaps ? this.slots.run(copyBytes) : copyBytes());
     if (preserveTimestamps) await client.setTimes(to, source.modifiedMs, source.accessedMs);
   }
 
@@ -102,10 +114,18 @@ class TreeCopy {
     const made = target ?? (await fetchFileStatus(client, to));
     targets.add(made.fileId);
     if (target === undefined) await client.setPermission(to, source.mode | OWNER_BITS);
-    for await (const entry of listDirectoryEntries(client, source.path)) {
+    // A link that is followed may lead to a file that is still being copied, and an exclusive copy cannot be repeated.
+    const { dereference, mode = 0 } = this.options;
+    const overlaps = target === undefined && !dereference && !isExclusiveCopy(mode);
+    const copyEntry = async (entry: FileStatus): Promise<void> => {
       const name = posix.basename(entry.path);
-      await this.copy(childOf(src, name), childOf(dest, name), entry);
-    }
+      if (this.hasFailed) return;
+      await this.copy(childOf(src, name), childOf(dest, name), entry, overlaps).catch((error) => {
+        this.hasFailed = true;
+        throw error;
+      });
+    };
+    await forEachConcurrently(listDirectoryEntries(client, source.path), overlaps ? this.limit : 1, copyEntry);
     if (target === undefined && (source.mode & OWNER_BITS) !== OWNER_BITS) await client.setPermission(to, source.mode);
   }
 

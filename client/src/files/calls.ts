@@ -12,6 +12,11 @@ import { type ByteChunks, FileWriter, toByteChunks } from './writer.js';
 /** The bits of a copy's mode that can be honoured. COPYFILE_FICLONE only asks for a clone where one is possible. */
 export const SUPPORTED_COPY_FLAGS = constants.COPYFILE_EXCL | constants.COPYFILE_FICLONE;
 
+/** True if the mode of a copy requires a new destination. */
+export function isExclusiveCopy(mode: number): boolean {
+  return (mode & constants.COPYFILE_EXCL) !== 0;
+}
+
 /** The implementation of FileCalls. */
 export function createFileIoMethods(session: Session): FileCalls {
   async function readFile(path: string, given?: BufferEncoding | (Abortable & { encoding?: BufferEncoding | null })) {
@@ -89,7 +94,7 @@ export async function copyFile(
   dest: string,
   mode: number,
 ): Promise<void> {
-  const flag = mode & constants.COPYFILE_EXCL ? 'wx' : 'w';
+  const flag = isExclusiveCopy(mode) ? 'wx' : 'w';
   const input = await openInput(session, client, source.path);
   if (flag === 'w' && (await isSameFile(client, source, session.resolve(dest)))) return;
   await writeWhole(session, client, dest, { flag, exactMode: source.mode }, input.stream());

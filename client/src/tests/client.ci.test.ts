@@ -1,7 +1,8 @@
 // The tests of the bundled client. tools/testing/clients/native/node.sh runs them on other clusters too: it sets
 // CLIENT_TESTS=environment, and with Kerberos BOB_KEYTAB.
-import { after, describe } from 'node:test';
-import { RFS_PROGRAM_PATH, saveClusterLogs } from '@rfs/testing/cluster';
+import assert from 'node:assert/strict';
+import { after, describe, test } from 'node:test';
+import { RFS_PROGRAM_PATH, runRfs, saveClusterLogs } from '@rfs/testing/cluster';
 import { connect } from 'rfs-hdfs-client';
 import { startCluster } from 'rfs-hdfs-client/testing';
 import { cancellationTests, leaseReleaseTests } from './cancellation.suite.js';
@@ -37,3 +38,12 @@ describe('the published client', { concurrency: true }, () => {
 });
 
 describe('the published client releases leases', () => leaseReleaseTests(target));
+
+test('cp succeeds under a space quota that has room for only two open files', async () => {
+  for (let at = 0; at < 8; at++) await fs.writeFile(`/quota/source/${at}`, `${at}`);
+  const { blockSize, replication } = await fs.stat('/quota/source/0');
+  const quota = `${2.5 * blockSize * replication}`;
+  assert.equal((await runRfs(['dfsadmin', '-setSpaceQuota', quota, '/quota'], env)).code, 0);
+  await fs.cp('/quota/source', '/quota/copy', { recursive: true });
+  for (let at = 0; at < 8; at++) assert.equal(await fs.readFile(`/quota/copy/${at}`, 'utf8'), `${at}`);
+});

@@ -86,6 +86,23 @@ export function contentTests({ fs, env, bob }: ClusterUnderTest): void {
     assert.equal(await fs.readFile(at('followed/near'), 'utf8'), 'text');
   });
 
+  test('cp fills a new directory concurrently, and a failure ends it only when no file is open', async () => {
+    const names = Array.from({ length: 40 }, (_, at) => `${at % 4}/${at}`);
+    await Promise.all(names.map((name) => fs.writeFile(`/overlap/source/${name}`, name)));
+    const allFiltered = Promise.withResolvers<boolean>();
+    const filter = (path: string) => {
+      if (path.endsWith('/3')) allFiltered.resolve(true);
+      return path.endsWith('/0') ? allFiltered.promise : true;
+    };
+    await fs.cp('/overlap/source', '/overlap/copy', { recursive: true, filter });
+    assert.deepEqual(await Promise.all(names.map((name) => fs.readFile(`/overlap/copy/${name}`, 'utf8'))), names);
+    const failing = (path: string) => !path.endsWith('/2/6') || assert.fail('refused');
+    await assert.rejects(fs.cp('/overlap/source', '/overlap/part', { recursive: true, filter: failing }), /refused/);
+    const copied = await fs.readdir('/overlap/part', { recursive: true });
+    for (const name of names.filter((each) => copied.includes(each)))
+      assert.equal(await fs.readFile(`/overlap/part/${name}`, 'utf8'), name);
+  });
+
   test('writes that are not awaited keep their order', async () => {
     const handle = await fs.open('/contents/ordered', 'w');
     const lines = Array.from({ length: 200 }, (_, at) => `${String(at).repeat(500)}\n`);

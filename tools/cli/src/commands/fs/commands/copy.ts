@@ -1,7 +1,8 @@
+import { CONCURRENT_COPIES } from '@rfs/client/copying';
 import type { ByteSink } from '../filesystems/contract.js';
 import { realLocalPath } from '../filesystems/local/files.js';
 import { type FsCommandInfo, FsShellCommand } from '../framework/command.js';
-import { CONCURRENT_COPIES, CommandWithDestination, type PreservedAttribute } from '../framework/copy.js';
+import { CommandWithDestination, type PreservedAttribute } from '../framework/copy.js';
 import { PathError, pathIsDirectoryError, ShellError, UsageError } from '../framework/errors.js';
 import { type ParsedFsOptions, takeFsOptions } from '../framework/options.js';
 import { writeWholeFile } from '../framework/write-file.js';

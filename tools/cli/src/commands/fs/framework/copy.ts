@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import { isPathWithin } from '@rfs/base/text';
+import { CONCURRENT_COPIES, CopySlots } from '@rfs/client/copying';
 import type { FileStatus } from '@rfs/client/dfs';
 import { PRIVATE_FILE_MODE } from '@rfs/client/replacing';
 import { aclFromModeAndEntries } from '@rfs/protocol/attributes';
@@ -9,7 +10,6 @@ import { baseName, joinPath } from '../model/path.js';
 import { globPathItems, type PathItem, resolveLocalPathItem, resolvePathItem } from '../model/path-item.js';
 import { aclAndXAttrApiOf } from './attributes.js';
 import { FsShellCommand, OVERLAPPING_ITEMS } from './command.js';
-import { CopySlots } from './copy-slots.js';
 import {
   PathError,
   pathExistsError,
@@ -27,9 +27,6 @@ import { syncEntry, writeWholeFile } from './write-file.js';
  * (x).
  */
 export type PreservedAttribute = 't' | 'o' | 'p' | 'a' | 'x';
-
-/** The default of `-t`. */
-export const CONCURRENT_COPIES = 16;
 
 /** A command whose last argument is the target (Hadoop's CommandWithDestination). */
 export abstract class CommandWithDestination extends FsShellCommand {

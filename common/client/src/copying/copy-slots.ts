@@ -1,5 +1,8 @@
 import { FailureError } from '@rfs/base/failure';
-import { errnoOfFailure } from '@rfs/client/errno';
+import { errnoOfFailure } from '../errno/index.js';
+
+/** The default number of files that are copied at the same time. */
+export const CONCURRENT_COPIES = 16;
 
 /**
  * Limits the number of files that are copied at the same time. An open file takes a name and a whole block of its
@@ -41,5 +44,6 @@ export class CopySlots {
 }
 
 function lacksRoom(error: unknown): boolean {
-  return error instanceof FailureError && ['EDQUOT', 'ENOSPC'].includes(errnoOfFailure(error.failure));
+  const errno = error instanceof FailureError ? errnoOfFailure(error.failure) : (error as { code?: unknown }).code;
+  return errno === 'EDQUOT' || errno === 'ENOSPC';
 }

@@ -1,0 +1,3 @@
+// Overlaps the copies of many files.
+
+export { CONCURRENT_COPIES, CopySlots } from './copy-slots.js';
