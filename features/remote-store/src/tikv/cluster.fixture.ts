@@ -10,6 +10,9 @@ import type { GrpcMethod, Transport } from './transport.js';
 export const textToBytes = (text: string): Buffer => Buffer.from(text);
 export const bytesToText = (value: Uint8Array | undefined): string => Buffer.from(value ?? []).toString();
 
+/** Three voters, and a learner. */
+const PEERS = [{ store_id: 9, role: 1 }, { store_id: 1 }, { store_id: 2 }, { store_id: 3 }];
+
 type Fields = Record<string, unknown>;
 /**
  * What the next call of a method gets: a response, an error of the connection, or a function that makes one of these.
@@ -27,6 +30,8 @@ export class ScriptedTikvCluster implements Transport {
   /** The keys at which regions start. Its length is the version of their epochs. */
   starts = [''];
   leaderStore = 1;
+  /** The leader that PD names, if it is behind. */
+  reportedLeaderStore: number | undefined;
   pdLeader = 'pd1';
   readonly down = new Set<string>();
   private readonly scripts = new Map<string, Step[]>();
@@ -85,15 +90,16 @@ export class ScriptedTikvCluster implements Transport {
     const [start_key, end_key] = [id, id + 1].map((at) =>
       this.starts[at] ? encodeMemcomparableKey(textToBytes(this.starts[at])) : undefined,
     );
-    const region = { id, start_key, end_key, region_epoch: { version: this.starts.length } };
-    return { region, leader: { store_id: this.leaderStore } };
+    const region = { id, start_key, end_key, region_epoch: { version: this.starts.length }, peers: PEERS };
+    return { region, leader: { store_id: this.reportedLeaderStore ?? this.leaderStore } };
   }
 
   private answerAsStore(address: string, name: string, request: Fields): Fields {
     const { region_id = 0, region_epoch } = request.context as Context;
     const leader = { store_id: this.leaderStore };
-    if (address !== `store${this.leaderStore}`) return { region_error: { not_leader: { leader } } };
-    if (region_epoch?.version !== this.starts.length) return { region_error: { message: 'epoch not match' } };
+    if (address !== `store${this.leaderStore}`)
+      return { region_error: { message: 'not leader', not_leader: { leader } } };
+    if (region_epoch?.version !== this.starts.length) return { region_error: { epoch_not_match: {} } };
     const keys =
       name === 'KvScan' ? scan(request) : ((request as Partial<BatchGetRequest>).keys ?? []).map(bytesToText);
     if (keys.some((key) => this.starts.findLastIndex((start) => start <= key) !== region_id)) {

@@ -17,6 +17,11 @@ export class Deadline {
     this.endMs = clock.monotonicMs() + timeoutMs;
   }
 
+  /** The time since the start of the operation. */
+  get elapsedMs(): number {
+    return this.timeoutMs - this.remainingMs;
+  }
+
   /** The timeout of one call. If a server hangs, enough time remains to try its replacement. */
   get callTimeoutMs(): number {
     return Math.min(this.timeoutMs / 2, this.remainingMs);

@@ -26,6 +26,8 @@ async function knownCluster(): Promise<ScriptedTikvCluster> {
 }
 
 const namesOf = ({ calls }: ScriptedTikvCluster): string => calls.map(({ name }) => name).join(' ');
+const storesOf = ({ calls }: ScriptedTikvCluster): string =>
+  calls.flatMap(({ address }) => /^store(\d)$/.exec(address)?.[1] ?? []).join('');
 
 test("keys of regions have the format of TiKV's codec, and others are refused", () => {
   const examples = [
@@ -77,7 +79,7 @@ test('a leader hint from a TiKV store avoids a query to PD', async () => {
 test('a store that is down is replaced by the leader that PD names', async () => {
   const cluster = await knownCluster();
   cluster.down.add('store1');
-  cluster.script('GetRegion', {}, { region: { id: 0 } });
+  cluster.script('GetRegion', {}, { region: { id: 0, peers: [] } });
   cluster.leaderStore = 3;
   assert.equal(await get(cluster, 'a'), 'A');
 });
@@ -88,11 +90,39 @@ test('a busy store is asked again after pauses, and other region errors make the
   assert.equal(await get(cluster, 'a'), 'A');
   assert.equal(namesOf(cluster), 'Tso KvBatchGet KvBatchGet KvBatchGet');
   assert.ok(cluster.time.monotonicMs() > 0);
-  for (const region_error of [{ not_leader: {} }, { message: 'region not found' }, {}]) {
-    cluster.calls.length = 0;
-    cluster.script('KvBatchGet', { region_error });
+  cluster.calls.length = 0;
+  cluster.script('KvBatchGet', { region_error: { epoch_not_match: {} } });
+  assert.equal(await get(cluster, 'a'), 'A');
+  assert.equal(namesOf(cluster), 'Tso KvBatchGet GetRegion GetStore KvBatchGet');
+});
+
+test('the other voters are called if the leader that PD names does not serve, and the new leader is remembered', async () => {
+  const refusals = [{ not_leader: {} }, { message: 'region not found' }, {}].map((region_error) => ({ region_error }));
+  for (const refusal of [...refusals, new Error('connection refused')]) {
+    const cluster = await knownCluster();
+    cluster.reportedLeaderStore = 1;
+    cluster.leaderStore = 3;
+    cluster.script('KvBatchGet', refusal, refusal);
     assert.equal(await get(cluster, 'a'), 'A');
-    assert.equal(namesOf(cluster), 'Tso KvBatchGet GetRegion GetStore KvBatchGet');
+    assert.equal(await get(cluster, 'a'), 'A');
+    assert.equal(storesOf(cluster), '1233');
+    assert.equal(cluster.requests('GetRegion').length, 2);
+  }
+});
+
+test('a leader that hangs is skipped while its followers still name it, and then gets a second attempt', async () => {
+  for (const isReplaced of [true, false]) {
+    const cluster = await knownCluster();
+    const hang = (): Error => {
+      cluster.time.advance(5000);
+      return new Error('deadline exceeded');
+    };
+    const stale = { region_error: { not_leader: { leader: { store_id: 1 } } } };
+    if (isReplaced) cluster.leaderStore = 2;
+    cluster.reportedLeaderStore = 1;
+    cluster.script('KvBatchGet', hang, ...Array(5).fill(stale));
+    assert.equal(await get(cluster, 'a'), 'A');
+    assert.match(storesOf(cluster), isReplaced ? /^1[23]+2$/ : /^1[23]+1$/);
   }
 });
 
@@ -126,18 +156,15 @@ test('a request that is too large is not repeated', async () => {
 
 test('at its deadline a read fails with the last cause', async () => {
   const cluster = await knownCluster();
-  cluster.down.add('store1');
-  await assert.rejects(get(cluster, 'a'), { message: 'TiKV: gave up after 10000 ms: region 0: store1 is down' });
+  cluster.script('KvBatchGet', ...Array(100).fill(new Error('all are down')));
+  await assert.rejects(get(cluster, 'a'), { message: 'TiKV: gave up after 10000 ms: region 0: all are down' });
   assert.ok(cluster.time.monotonicMs() <= 10_000 && cluster.requests('KvBatchGet').length < 40);
 });
 
 test('at its deadline a read also names a first failure that had another cause', async () => {
   const cluster = await knownCluster();
-  cluster.script('KvBatchGet', () => {
-    cluster.down.add('store1');
-    return { region_error: { message: 'busy' } };
-  });
-  await assert.rejects(get(cluster, 'a'), /: store1 is down \(first failure: region 0: busy\)$/);
+  cluster.script('KvBatchGet', { region_error: { message: 'busy' } }, ...Array(100).fill(new Error('all are down')));
+  await assert.rejects(get(cluster, 'a'), /: all are down \(first failure: region 0: busy\)$/);
 });
 
 test('a response that arrives after the deadline is discarded', async () => {

@@ -10,13 +10,13 @@ import {
   rangeContainsKey,
 } from './keys.js';
 import type { PlacementDriverClient } from './pd.js';
+import { PeerRotation, type RegionPeers } from './peer-rotation.js';
 import type { GrpcMethod, Transport } from './transport.js';
 
 /** A range of keys that is one Raft group of TiKV, as far as the client knows. */
-interface Region extends KeyRange {
+interface Region extends KeyRange, RegionPeers {
   readonly id: number | undefined;
   readonly epoch: RegionEpoch | undefined;
-  leader: Peer;
 }
 
 /** The region that has this key, or the one that has the keys just before it. */
@@ -64,22 +64,30 @@ export class RegionRouter {
       ...TikvMethods[name as Name],
     };
     deadline.check(`${name} was next`);
+    const rotation = new PeerRotation();
     for (let attempt = 0; ; attempt++) {
       const region = await this.locate(place, deadline);
-      const { leader } = region;
-      const address = await this.addressOf(leader, deadline);
+      const peer = rotation.next(region, deadline.elapsedMs);
+      const address = await this.addressOf(peer, deadline);
+      const startMs = deadline.elapsedMs;
       if (address === undefined) {
-        this.evict(region);
-        await deadline.backOff(attempt, `region ${region.id}: PD knows no store ${leader.store_id}`);
+        rotation.failed(peer, startMs, startMs);
+        this.evict(region, peer);
+        await deadline.backOff(attempt, `region ${region.id}: PD knows no store ${peer.store_id}`);
         continue;
       }
       const request = build(region);
       const context = { resolved_locks: [], ...request.context, region_id: region.id, region_epoch: region.epoch };
       const response = await this.transport
-        .call(address, method, { ...request, context: { ...context, peer: leader } }, deadline.callTimeoutMs)
+        .call(address, method, { ...request, context: { ...context, peer } }, deadline.callTimeoutMs)
         .catch(({ message }: Error) => ({ region_error: { message } }));
-      if (response.region_error === undefined) return [response as ResponseOf<N>, region];
-      this.learn(region, response.region_error);
+      if (response.region_error === undefined) {
+        region.leader = peer;
+        return [response as ResponseOf<N>, region];
+      }
+      const isStillLeader = peer.store_id === region.leader.store_id && isErrorOfWorkingLeader(response.region_error);
+      if (!isStillLeader) rotation.failed(peer, startMs, deadline.elapsedMs);
+      this.learn(region, peer, response.region_error);
       await deadline.backOff(attempt, `region ${region.id}: ${describeRegionError(response.region_error)}`);
     }
   }
@@ -123,17 +131,17 @@ export class RegionRouter {
     return batches;
   }
 
-  private learn(region: Region, error: RegionError): void {
+  private learn(region: Region, called: Peer, error: RegionError): void {
     if (error.raft_entry_too_large) throw new Error(`TiKV: ${error.message}. Raise raftstore.raft-entry-max-size`);
     if (error.server_is_busy || error.disk_full) return;
     if (error.not_leader?.leader) region.leader = error.not_leader.leader;
-    else this.evict(region);
+    else this.evict(region, called);
   }
 
   /** For a region that has split, merged, moved or lost its leader, or whose store is unreachable. PD is queried next. */
-  private evict(region: Region): void {
+  private evict(region: Region, called: Peer): void {
     this.cached = this.cached.filter((other) => other !== region);
-    this.storeAddresses.delete(region.leader.store_id);
+    this.storeAddresses.delete(called.store_id);
   }
 
   private async locate(place: Place, deadline: Deadline): Promise<Region> {
@@ -163,7 +171,7 @@ export class RegionRouter {
     const { region: found, leader } = await this.pd.call(name, { region_key }, deadline);
     if (found === undefined || !leader?.store_id) return undefined;
     const [start, end] = [decodeMemcomparableKey(found.start_key), decodeMemcomparableKey(found.end_key)];
-    const region: Region = { id: found.id, epoch: found.region_epoch, start, end, leader };
+    const region: Region = { id: found.id, epoch: found.region_epoch, start, end, leader, peers: found.peers };
     this.cached = this.cached.filter(
       (other) => !isKeyBeforeRangeEnd(other.start, end) || !isKeyBeforeRangeEnd(start, other.end),
     );
@@ -178,6 +186,10 @@ export class RegionRouter {
     if (address !== undefined) this.storeAddresses.set(store_id, address);
     return address;
   }
+}
+
+function isErrorOfWorkingLeader({ epoch_not_match, server_is_busy, disk_full }: RegionError): boolean {
+  return (epoch_not_match ?? server_is_busy ?? disk_full) !== undefined;
 }
 
 function describeRegionError({ message, server_is_busy, disk_full }: RegionError): string {
