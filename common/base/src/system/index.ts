@@ -1,5 +1,6 @@
 export { addon, addonUnavailableReason, type PollerFunctions, type SocketFunctions } from './addon.js';
 export { bootId } from './boot-id.js';
+export { memoryHeadroom } from './cgroups.js';
 export { systemClock, unrefClock } from './clock.js';
 export { usableCores } from './cores.js';
 export { loadKoffi } from './koffi.js';

@@ -1,5 +1,6 @@
 import { totalmem } from 'node:os';
 import { MessageChannel } from 'node:worker_threads';
+import { cgroupMemoryLimit } from './cgroups.js';
 
 /** A message for a closed port is dropped, together with the memory that it transfers. */
 let closedPort: InstanceType<typeof MessageChannel>['port1'] | undefined;
@@ -16,9 +17,10 @@ export function freeArrayBuffer(memory: ArrayBuffer): void {
   closedPort.postMessage(null, [memory]);
 }
 
-/** The memory of the machine, or the lower limit of this process's container or systemd unit, in bytes. */
+/** The memory of the machine, or the lowest limit of this process's container or systemd unit and all above it, in bytes. */
 export function usableMemory(): number {
-  return Math.min(totalmem(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
+  // Node.js reads the resource limits of the process, but only its own cgroup.
+  return Math.min(totalmem(), cgroupMemoryLimit(), process.constrainedMemory() || Number.POSITIVE_INFINITY);
 }
 
 /** A share of {@link usableMemory} in bytes, but at least `minBytes` and at most `maxBytes`. For the default of a setting. */

@@ -131,7 +131,7 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
 }[] = [
   { path: 'common/base/src/system/', kinds: ['clock', 'timer', 'chance'], reason: 'the real Clock and Random' },
   { path: 'common/base/src/system/boot-id.ts', kinds: ['fs'], reason: 'the boot id in /proc' },
-  { path: 'common/base/src/system/cores.ts', kinds: ['fs'], reason: 'the CPU limit of this process in /sys' },
+  { path: 'common/base/src/system/cgroups.ts', kinds: ['fs'], reason: 'the limits of this process in /sys' },
   { path: 'common/base/src/system/memory.ts', kinds: ['process'], reason: 'frees memory with a message to nobody' },
   { path: 'common/base/src/system/local-ipc.ts', kinds: ['fs'], reason: 'the descriptor of shared memory' },
   { path: 'common/base/src/system/locked-memory.ts', kinds: ['fs'], reason: 'the limits of this process in /proc' },
