@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { minOf } from '../collections/index.js';
 
 const CGROUPS = '/sys/fs/cgroup';
 
@@ -18,12 +19,12 @@ export function cgroupCpuLimit(read: ReadKernelFile = readOrEmpty): number {
     const [quota = 0, period = 0] = files.map(file).join(' ').split(/\s+/).map(Number);
     return quota > 0 && period > 0 ? quota / period : Number.POSITIVE_INFINITY;
   });
-  return Math.min(...limits);
+  return minOf(limits);
 }
 
 /** The lowest memory limit of the process's cgroup and of its ancestors, in bytes. Infinity without one. */
 export function cgroupMemoryLimit(read: ReadKernelFile = readOrEmpty): number {
-  return Math.min(...cgroupsOf('memory', read).map(memoryLimitOf));
+  return minOf(cgroupsOf('memory', read).map(memoryLimitOf));
 }
 
 /**
@@ -36,13 +37,13 @@ export function memoryHeadroom(read: ReadKernelFile = readOrEmpty): number {
     return Number.isFinite(limit) ? limit - unreclaimableBytesOf(cgroup) : limit;
   });
   const availableKib = numberAfter('MemAvailable:', read('/proc/meminfo')) ?? Number.POSITIVE_INFINITY;
-  return Math.max(0, Math.min(availableKib * 1024, ...headrooms));
+  return Math.max(0, Math.min(availableKib * 1024, minOf(headrooms)));
 }
 
 /** Above memory.high, the kernel stalls all processes of the cgroup. */
 function memoryLimitOf({ isVersion2, file }: Cgroup): number {
   const files = isVersion2 ? ['memory.max', 'memory.high'] : ['memory.limit_in_bytes'];
-  return Math.min(...files.map((name) => Number(file(name)) || Number.POSITIVE_INFINITY));
+  return minOf(files.map((name) => Number(file(name)) || Number.POSITIVE_INFINITY));
 }
 
 /** The lists of file pages have neither tmpfs nor locked pages. */

@@ -43,9 +43,10 @@ for (const path of ['/private/secret', '/public/plain'])
 
 const ENDLESS = 'select sum(hash(range)) from range(1000000000000000)';
 
-function open(settings: Partial<QuerySettings> = {}) {
+function open(settings: Partial<QuerySettings> = {}, memoryHeadroom = () => Number.POSITIVE_INFINITY) {
   const queries = new SqlQueryService({
     clock: systemClock,
+    memoryHeadroom,
     startExport: (request, listener) => exports.start({ ...request, defaultPolicy: 7 }, listener),
     querySettings: { enabled: true, memoryBytes: 512 * 1024 ** 2, timeoutMs: 120_000, ...settings },
   });
@@ -103,6 +104,18 @@ test('rows, bytes, memory and time are limited', async () => {
   assert.match(await runQuery("select length(repeat('x', 2000000000 + range)) from range(1)"), /memory|alloc/i);
   assert.match(await open({ timeoutMs: 500 })(ENDLESS), /Its time limit is 0.5 s/);
   assert.match(await open({ enabled: false })('select 1'), /rfs.query.enabled/);
+});
+
+test('a query gets only memory that the namenode can spare, and is stopped before the kernel would kill it', async () => {
+  let headroomMib = 512;
+  const run = open({ memoryBytes: 4 * 1024 ** 3 }, () => headroomMib * 1024 ** 2);
+  assert.equal(await run('select count(*) > 0 from directories'), '[[true]]');
+  assert.match(await run("select length(repeat('x', 600000000 + range)) from range(1)"), /memory|alloc/i);
+  const endless = run(ENDLESS);
+  await niceOfQuery();
+  headroomMib = 10;
+  assert.match(await endless, /too little free memory/);
+  assert.match(await run('select 1'), /too little free memory/);
 });
 
 test('a user has one query at a time, and can stop it', async () => {

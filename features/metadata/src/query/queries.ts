@@ -9,6 +9,7 @@ import { toExportThreadCaller } from '../export/job.js';
 import { TABLE_NAMES, type TableName } from '../export/tables/table.js';
 import { columnsWithoutFileNames, type SqlResult, snapshotPath } from '../sql/index.js';
 import { openTempExportFile, type TempExportFile, writeExportToFile } from './export-file.js';
+import { QueryMemory } from './memory.js';
 import { type QueryInputTable, SNAPSHOT_TABLE_NAME } from './messages.js';
 import { runQueryInSandbox, throwQueryRefusal } from './sandbox.js';
 
@@ -23,6 +24,8 @@ export interface QueryDeps {
   readonly clock: Clock;
   readonly startExport: StartExport;
   readonly querySettings: QuerySettings;
+  /** How many more bytes the namenode and its children can use. */
+  readonly memoryHeadroom: () => number;
 }
 
 export interface SqlQueryRequest {
@@ -50,10 +53,12 @@ const MAX_EXPORT_BYTES = 1024 ** 3;
  */
 export class SqlQueryService {
   private readonly deps: QueryDeps;
+  private readonly memory: QueryMemory;
   private readonly permits = new PerUserPermits({ what: 'running queries', max: 2, maxPerUser: 1 });
 
   constructor(deps: QueryDeps) {
     this.deps = deps;
+    this.memory = new QueryMemory(deps.clock, deps.memoryHeadroom);
   }
 
   /** @param unwanted cancels the query when it is aborted */
@@ -67,9 +72,10 @@ export class SqlQueryService {
     }
     const full = this.permits.acquire(caller.user);
     if (full !== undefined) return failure('RetriableException', full);
-    const late = new AbortController();
-    const timer = this.deps.clock.setTimer(timeoutMs, () => late.abort());
-    const signal = AbortSignal.any([unwanted, late.signal]);
+    const overLimit = new AbortController();
+    const timer = this.deps.clock.setTimer(timeoutMs, () => overLimit.abort());
+    const watch = this.memory.watch(overLimit);
+    const signal = AbortSignal.any([unwanted, overLimit.signal]);
     const files: TempExportFile[] = [];
     try {
       return await this.run(caller, query, files, signal);
@@ -83,6 +89,7 @@ export class SqlQueryService {
       );
     } finally {
       timer.cancel();
+      watch.stop();
       this.permits.release(caller.user);
       await Promise.all(files.map((file) => file.close()));
     }
@@ -96,8 +103,10 @@ export class SqlQueryService {
     signal: AbortSignal,
   ): Promise<SqlQueryResponse> {
     const { memoryBytes, timeoutMs } = this.deps.querySettings;
-    const task = { sql: query.sql, snapshot: query.snapshot, memoryBytes, timeoutMs, maxRows: MAX_QUERY_ROWS + 1 };
-    const { needs: tables } = await runQueryInSandbox<{ needs: readonly QueryInputTable[] }>(task, [], signal);
+    const task = { sql: query.sql, snapshot: query.snapshot, timeoutMs, maxRows: MAX_QUERY_ROWS + 1 };
+    const { needs: tables } = await this.memory.withLimit(memoryBytes, (limit) =>
+      runQueryInSandbox<{ needs: readonly QueryInputTable[] }>({ ...task, memoryBytes: limit }, [], signal),
+    );
     let roomBytes = MAX_EXPORT_BYTES;
     for (const table of tables) {
       const request = exportFor(caller, query, table);
@@ -111,7 +120,9 @@ export class SqlQueryService {
       );
     }
     const descriptors = files.map(({ fd }) => fd);
-    const { columns, rows } = await runQueryInSandbox<SqlResult>({ ...task, tables }, descriptors, signal);
+    const { columns, rows } = await this.memory.withLimit(memoryBytes, (limit) =>
+      runQueryInSandbox<SqlResult>({ ...task, memoryBytes: limit, tables }, descriptors, signal),
+    );
     return { columns, rows: rows.slice(0, MAX_QUERY_ROWS), truncated: rows.length > MAX_QUERY_ROWS };
   }
 }

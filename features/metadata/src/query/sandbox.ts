@@ -49,7 +49,7 @@ export async function runQueryInSandbox<Found extends QueryProcessOutput>(
   signal.throwIfAborted();
   if (text === undefined) throwQueryRefusal('The result is larger than 2 MiB. Select fewer rows or columns');
   if (code !== 0) {
-    const cause = 'It may need more memory than rfs.query.memory allows';
+    const cause = `It may need more than its ${Math.floor(task.memoryBytes / 1024 ** 2)} MiB of memory (rfs.query.memory)`;
     throwQueryRefusal(`The query process exited with ${killedBy ?? `code ${code}`}. ${cause}; try "rfs meta query"`);
   }
   const outcome = JSON.parse(text) as QueryProcessOutput;

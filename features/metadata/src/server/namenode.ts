@@ -1,4 +1,4 @@
-import { fractionOfUsableMemory } from '@rfs/base/system';
+import { fractionOfUsableMemory, memoryHeadroom } from '@rfs/base/system';
 import { defaultStoragePolicy } from '@rfs/namenode/clients';
 import type { ApiExtension } from '@rfs/namenode/endpoints';
 import { API_PATH_PREFIX } from '@rfs/namenode/endpoints';
@@ -47,7 +47,7 @@ export function metadataEndpoints(
 ): ApiExtension {
   return {
     routes: queryRoutes(
-      new SqlQueryService({ ...options, startExport: createFederatedExporter(options) }),
+      new SqlQueryService({ ...options, memoryHeadroom, startExport: createFederatedExporter(options) }),
       options.service,
     ),
     plugin: (scope) => new ExportEndpoint(options).addTo(scope),
