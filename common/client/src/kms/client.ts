@@ -42,8 +42,11 @@ const CONNECT_ERRORS = ['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'ETIMEOUT', 'E
 /** The KMS has closed the connection without a response, for example after a slow TLS handshake. */
 const CLOSED_ERRORS = ['ECONNRESET'];
 
+/** The status 500, for example of a host that has lost its key store. Another host may still work. */
+class HostFailure extends FailureError {}
+
 /**
- * A client of Hadoop's KMS (KMSClientProvider). It uses one host until that host stops responding, and then tries the
+ * A client of Hadoop's KMS (KMSClientProvider). It uses one host until that host stops responding or fails, and then tries the
  * others in turn. All methods throw a FailureError with the KMS's exception, or with a ConnectException if no host
  * responds.
  */
@@ -98,6 +101,7 @@ export class KmsClient {
 
   async deleteKey(name: string): Promise<void> {
     await this.call('DELETE', keyPath(name), undefined, false);
+    await this.invalidateCache(name, true);
   }
 
   /** Requests every host to invalidate its cache entries for the key. */
@@ -159,6 +163,7 @@ export class KmsClient {
   /** @param isIdempotent if false, no other host is tried once a host may have received the call */
   private async call(method: Method, path: string, body?: unknown, isIdempotent = true): Promise<unknown> {
     const reasons: string[] = [];
+    let hostFailure: HostFailure | undefined;
     const first = this.current;
     for (let tried = 0; tried < this.urls.length && !this.isClosed; tried++) {
       const host = (first + tried) % this.urls.length;
@@ -167,12 +172,16 @@ export class KmsClient {
         this.current = host;
         return response;
       } catch (error) {
+        if (error instanceof HostFailure && isIdempotent) {
+          hostFailure = error;
+          continue;
+        }
         if (!isSilence(error)) throw error;
         reasons.push(error.failure.message);
         if (!isIdempotent && !hasSubcode(error.failure, 'NOT_SENT')) break;
       }
     }
-    throw refusalError('ConnectException', reasons.join('; ') || 'the client of the KMS is closed');
+    throw hostFailure ?? refusalError('ConnectException', reasons.join('; ') || 'the client of the KMS is closed');
   }
 
   /** @param mayRepeat if true, the request is retried once when the host closes the connection */
@@ -212,6 +221,7 @@ export class KmsClient {
     if (UNAVAILABLE.includes(status)) throw refusalError('ConnectException', summary);
     const advice =
       status === 401 ? ': authentication is required. Use kinit, or a token file from "rfs token create"' : '';
+    if (status === 500) throw new HostFailure(parseRemoteException(text, summary));
     if (status >= 300) throw new FailureError(parseRemoteException(text, summary + advice));
     try {
       return text === '' ? undefined : JSON.parse(text);

@@ -26,6 +26,8 @@ const ACCESS_LIST = types.accessListSetting();
 export interface Caller {
   readonly user: string;
   readonly groups: readonly string[];
+  /** The proxy user who acts as `user`. An ACL names all whom it acts for with a tilde: `~hive`. */
+  readonly realUser?: string | undefined;
 }
 
 /** The user and group that the default ACLs refer to. */
@@ -101,9 +103,10 @@ export class KmsAcls {
     return [...acls, `whitelist.key.acl.${permission}`].some((name) => this.has(name, caller)) ? undefined : acls[0];
   }
 
-  private has(name: string, { user, groups }: Caller): boolean {
+  private has(name: string, { user, groups, realUser }: Caller): boolean {
     const list = this.lists.get(name);
-    return list !== undefined && (list.names(user) || list.hasGroupOf(groups));
+    if (list === undefined) return false;
+    return list.names(user) || list.hasGroupOf(groups) || (realUser !== undefined && list.names(`~${realUser}`));
   }
 }
 

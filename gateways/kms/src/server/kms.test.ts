@@ -17,6 +17,7 @@ import { nodeDisk } from '@rfs/base/disk';
 import { silentLogger } from '@rfs/base/log';
 import { seededRandom, VirtualClock } from '@rfs/base/system';
 import { type Edek, KmsClient } from '@rfs/client/kms';
+import { tokenFromUrlString } from '@rfs/protocol/tokens';
 import { startKms } from './kms.js';
 
 const TABLE = { ...clientOptions, ...httpSecurityOptions, ...userAndGroupOptions, ...webOptions, ...kmsOptions };
@@ -32,6 +33,8 @@ async function setUp(t: TestContext) {
     'hadoop.kms.http.host': '127.0.0.1',
     'hadoop.kms.http.port': '0',
     'hadoop.kms.authentication.delegation-token.renew-interval.sec': '100',
+    'hadoop.proxyuser.hive.hosts': '*',
+    'hadoop.proxyuser.hive.users': '*',
     'fs.defaultFS': 'file:///',
     'hadoop.user.group.static.mapping.overrides': 'keeper=;hdfs=;ann=;bob=staff;sue=supergroup',
   };
@@ -192,4 +195,41 @@ test('a token of the KMS works until it expires or is cancelled, also after a re
   assert.deepEqual([await statusWith(expired), await statusWith(cancelled)], [200, 403]);
   clock.advance(99_000);
   assert.deepEqual([await statusWith(renewed), await statusWith(expired)], [200, 403]);
+});
+
+test("a token can be cancelled without a login, as Hadoop's client does it, but not renewed", async (t) => {
+  const { ask } = await setUp(t);
+  const token = Object(await (await ask('?op=GETDELEGATIONTOKEN&user.name=ann&service=kms1')).json()).Token.urlString;
+  assert.equal(Object(tokenFromUrlString(token)).service, 'kms1');
+  const change = async (op: string, text = token) =>
+    (await ask(`?op=${op}DELEGATIONTOKEN&token=${text}`, { method: 'PUT' })).status;
+  assert.deepEqual([await change('RENEW'), await change('CANCEL', 'forged')], [401, 403]);
+  assert.deepEqual([await change('CANCEL'), await change('CANCEL')], [200, 403]);
+});
+
+test("a plus in a path is a space, as Hadoop's client sends it", async (t) => {
+  const { as, ask } = await setUp(t);
+  for (const name of ['a b', 'a+b']) await as('keeper').createKey({ name, ...AES });
+  const nameAt = async (path: string) => Object(await (await ask(`key/${path}/_metadata?user.name=ann`)).json()).name;
+  assert.deepEqual([await nameAt('a+b'), await nameAt('a%20b'), await nameAt('a%2Bb')], ['a b', 'a b', 'a+b']);
+});
+
+test('a user who manages a key by its attribute key.acl.name can delete it', async (t) => {
+  const { as, setAcls } = await setUp(t);
+  setAcls({ 'hadoop.kms.acl.CREATE': 'ann', 'hadoop.kms.acl.DELETE': 'ann', 'key.acl.team.ALL': 'ann' });
+  await as('ann').createKey({ name: 'l', ...AES, attributes: { 'key.acl.name': 'team' } });
+  await as('ann').deleteKey('l');
+  assert.equal(await as('ann').metadata('l'), undefined);
+  await assert.rejects(as('ann').metadata('k'), /not authorized to perform \[READ\]/);
+  await assert.rejects(as('ann').invalidateCache('k', true), /not authorized to perform \[MANAGEMENT\]/);
+});
+
+test('a name with a tilde in an ACL means everybody for whom that proxy user acts', async (t) => {
+  const { ask, setAcls } = await setUp(t);
+  const statuses = () =>
+    Promise.all(['hive&doAs=ann', 'hive', 'ann'].map(async (who) => (await ask(`keys/names?user.name=${who}`)).status));
+  setAcls({ 'hadoop.kms.blacklist.GET_KEYS': '~hive' });
+  assert.deepEqual(await statuses(), [403, 200, 200]);
+  setAcls({ 'hadoop.kms.acl.GET_KEYS': '~hive' });
+  assert.deepEqual(await statuses(), [200, 403, 403]);
 });

@@ -33,7 +33,7 @@ export async function authenticateRequest(
   const { authenticator } = deps;
   const { headers } = request;
   const given = queryParametersOf(request.url ?? '');
-  const text = headers[KMS_TOKEN_HEADER]?.toString() ?? bearerTokenOf(headers, given);
+  const text = headers[KMS_TOKEN_HEADER]?.toString() ?? bearerTokenOf(headers, given) ?? tokenToCancel(request, given);
   // A JWT has dots, and a delegation token has none.
   if (text !== undefined && !text.includes('.')) {
     const owner = authenticator.counted('TOKEN', request, await ownerOf(deps, text, request));
@@ -50,6 +50,12 @@ export async function authenticateRequest(
   }
   const login = await authenticator.login(request, response, (name) => (name === 'user.name' ? named : given(name)));
   return isFailure(login) ? login : login.identity;
+}
+
+/** Hadoop's client cancels a token without any login. The token is then the credential (DelegationTokenManager.cancelToken). */
+function tokenToCancel({ headers }: IncomingMessage, given: (name: string) => string | undefined): string | undefined {
+  const login = headers.authorization ?? cookieOf(headers, COOKIE) ?? given('user.name');
+  return login === undefined && given('op')?.toUpperCase() === 'CANCELDELEGATIONTOKEN' ? given('token') : undefined;
 }
 
 /**

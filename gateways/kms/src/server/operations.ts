@@ -75,6 +75,15 @@ function allowed(
   return refuse('AuthorizationException', `${text} See ${refusing} in kms-acls.xml`);
 }
 
+/** Like `allowed`, but a key that does not exist has no ACL (KeyAuthorizationKeyProvider.doAccessCheck). */
+function allowedOrMissing(
+  call: KmsRequestContext,
+  permission: KeyPermission,
+  name: string,
+): EncryptionZoneKey | undefined {
+  return call.keys.get(name) && allowed(call, permission, name);
+}
+
 /** A field of the request's JSON object, which may be missing. */
 function textIn({ body }: KmsRequestContext, field: string): string | undefined {
   const value: unknown = Object(body)[field] ?? undefined;
@@ -121,7 +130,7 @@ function versionJson({ acls, caller }: KmsRequestContext, version: KeyVersion | 
 }
 
 function metadataJson(call: KmsRequestContext, name: string): object {
-  const key = allowed(call, 'READ', name);
+  const key = allowedOrMissing(call, 'READ', name);
   if (key === undefined) return {};
   const { cipher, length, description = null, attributes, created, materials } = key;
   return { name, cipher, length, description, attributes, created, versions: materials.length };
@@ -197,11 +206,11 @@ export const KMS_OPERATIONS: readonly KmsOperation[] = [
     },
   },
   {
-    // Clients send this after every key roll. This KMS has no cache, so there is nothing to invalidate.
+    // Clients send this after they roll or delete a key. This KMS has no cache, so there is nothing to invalidate.
     name: 'INVALIDATE_CACHE',
     route: 'POST key/*/_invalidatecache',
     needs: ['ROLLOVER', 'DELETE'],
-    run: (call) => void allowed(call, 'MANAGEMENT', call.name),
+    run: (call) => void allowedOrMissing(call, 'MANAGEMENT', call.name),
   },
   { name: 'GET_KEYS', route: 'GET keys/names', needs: ['GET_KEYS'], run: ({ keys }) => keys.names() },
   {
@@ -276,7 +285,8 @@ export const KMS_OPERATIONS: readonly KmsOperation[] = [
     run(call) {
       checkNotByToken(call);
       const renewer = call.shortName(call.query.get('renewer') ?? call.caller.user);
-      return { Token: { urlString: tokenUrlString(call.tokens.issue(call.identity, renewer)) } };
+      const token = { ...call.tokens.issue(call.identity, renewer), service: call.query.get('service') ?? '' };
+      return { Token: { urlString: tokenUrlString(token) } };
     },
   },
   {

@@ -65,7 +65,7 @@ export function kmsRoutes(deps: RouteDeps): HttpPlugin {
           ...parameters,
           body: undefined,
           acls: deps.acls(),
-          caller: { user, groups },
+          caller: { user, groups, realUser: identity.realUser },
           identity,
           operation: operation.name,
         };
@@ -123,7 +123,8 @@ function find(
   const operation = BY_ROUTE.get(route);
   if (operation === undefined) return failure('FileNotFoundException', 'The KMS has no such operation');
   try {
-    return { operation, name: decodeURIComponent(encoded ?? ''), query };
+    // Hadoop's client encodes names with URLEncoder, which turns a space into a plus.
+    return { operation, name: decodeURIComponent(encoded?.replaceAll('+', ' ') ?? ''), query };
   } catch {
     return failure('IllegalArgumentException', 'The request has an invalid name');
   }
