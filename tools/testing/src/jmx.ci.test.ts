@@ -105,8 +105,8 @@ describe('what monitoring reads from /jmx', () => {
     ];
     assert.deepEqual(states, Array(6).fill('standby'));
     assert.deepEqual(absent(attributes, READ_FROM_NAMENODES), []);
-    for (const name of ['MissingBlocks', 'CorruptBlocks', 'UnderReplicatedBlocks', 'PendingReplicationBlocks'])
-      assert.equal(attributes[`FSNamesystem/${name}`], -1, name);
+    const ofLeader = 'Missing Corrupt UnderReplicated PendingReplication PendingDeletion Excess PostponedMisreplicated';
+    for (const name of ofLeader.split(' ')) assert.equal(attributes[`FSNamesystem/${name}Blocks`], -1, name);
     assert.deepEqual(
       [attributes['NameNodeInfo/CorruptFiles'], attributes['NameNodeInfo/CorruptFilesCount']],
       [null, -1],

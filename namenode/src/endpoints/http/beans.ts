@@ -27,8 +27,8 @@ const FS_NAMESYSTEM = 'org.apache.hadoop.hdfs.server.namenode.FSNamesystem';
 const GIB = 1024 ** 3;
 /** The attributes that come from the check of all blocks, which only the leader makes. */
 const FROM_CHECK = /Missing|LowRedundancy|UnderReplicated|Corrupt/;
-/** The attributes about repairs, which only the leader schedules. */
-const FROM_REPAIRS = /PendingReplication|PendingReconstruction|ScheduledReplication/;
+/** The attributes about repairs and deletions, which only the leader schedules. */
+const FROM_REPAIRS = /Pending(Replication|Reconstruction|Deletion)|ScheduledReplication|Excess|Postponed/;
 
 /**
  * The namenode's beans, with the names and types of the attributes in Apache 3.4.1. Things that do not exist in
