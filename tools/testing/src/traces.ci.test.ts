@@ -23,6 +23,10 @@ interface Sent {
   }[];
 }
 
+/** The collector here reads only JSON. The daemons inherit the variable. */
+const AS_JSON = { OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json' };
+Object.assign(process.env, AS_JSON);
+
 const directory = mkdtempSync(join(tmpdir(), 'rfs-traces-'));
 const file = join(directory, 'file');
 const auditLog = join(directory, 'audit.log');
@@ -54,7 +58,10 @@ after(async () => {
 });
 
 async function shell(words: readonly string[], environment: Readonly<Record<string, string>>): Promise<void> {
-  const { code, err } = await runRfs(['fs', '--conf', cluster.description.conf, ...words], environment);
+  const { code, err } = await runRfs(['fs', '--conf', cluster.description.conf, ...words], {
+    ...AS_JSON,
+    ...environment,
+  });
   assert.deepEqual([code, err], [0, '']);
 }
 

@@ -111,6 +111,11 @@ export class Config {
     return this.properties.get(key)?.value;
   }
 
+  /** An environment variable that another standard defines and that has no key. Undefined if it is unset or empty. */
+  variable(name: string): string | undefined {
+    return this.properties.variable(name);
+  }
+
   /** Like `raw`, for people and other programs. Secrets are hidden. */
   redacted(key: string): string | undefined {
     const value = this.raw(key);

@@ -49,6 +49,11 @@ export class RawConfigProperties {
     return { values: this.values, facts: { ...this.facts, environment: { ...this.facts.environment } } };
   }
 
+  /** The value of an environment variable; undefined if it is unset or empty. */
+  variable(name: string): string | undefined {
+    return this.facts.environment[name] || undefined;
+  }
+
   /** Adds properties in the order of their files. Properties that an earlier file marked as final do not change. */
   addXml(properties: readonly XmlProperty[]): void {
     for (const { name, value, final, source } of properties) {

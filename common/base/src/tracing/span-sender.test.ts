@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { clientOptions, loadConfig } from '../config/index.js';
 import { seededRandom, VirtualClock } from '../system/index.js';
@@ -35,12 +36,20 @@ async function collector(
   return { server, bodies, url: `http://127.0.0.1:${(server.address() as AddressInfo).port}` };
 }
 
-async function open(endpoint: string, clock = new VirtualClock(1_700_000_000_123)) {
-  const config = loadConfig(clientOptions, { environment: { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint } });
+async function open(
+  endpoint: string,
+  variables: Record<string, string> = { OTEL_EXPORTER_OTLP_PROTOCOL: 'http/json' },
+) {
+  const clock = new VirtualClock(1_700_000_000_123);
+  const config = loadConfig(clientOptions, { environment: { OTEL_EXPORTER_OTLP_ENDPOINT: endpoint, ...variables } });
   const reports: string[] = [];
-  const report = (message: string): void => void reports.push(message);
+  const reasons: unknown[] = [];
+  const report = (message: string, { reason }: Record<string, unknown>): void => {
+    reports.push(message);
+    reasons.push(reason);
+  };
   const tracer = openTracer(config, { service: 'rfs-test', clock, random: seededRandom(1), report });
-  return { tracer: tracer!, reports, clock };
+  return { tracer: tracer!, reports, reasons, clock };
 }
 
 /** A full batch is sent at once. */
@@ -79,6 +88,28 @@ test('finished spans are sent together, in the JSON form of OTLP', async (t) => 
     status: { code: 2, message: 'no' },
   });
   await tracer.close();
+});
+
+test('spans are sent as protobuf with the configured headers, and a partial success is reported and not retried', async (t) => {
+  const partialSuccess = Buffer.from('\x0a\x07\x08\x02\x12\x03old');
+  const requests: { headers: IncomingHttpHeaders; body: Buffer }[] = [];
+  const server = createServer(async (request, response) => {
+    requests.push({ headers: request.headers, body: await buffer(request) });
+    response.end(partialSuccess);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  const { tracer, reasons } = await open(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, {
+    OTEL_EXPORTER_OTLP_HEADERS: 'api-key=k',
+    OTEL_RESOURCE_ATTRIBUTES: 'service.name=named%20job',
+  });
+  fillBatch(tracer);
+  while (reasons.length === 0) await new Promise(setImmediate);
+  await tracer.close();
+  assert.deepEqual([reasons, requests.length], [['2 spans were rejected: old'], 1]);
+  const { headers, body } = requests[0]!;
+  assert.deepEqual([headers['content-type'], headers['api-key']], ['application/x-protobuf', 'k']);
+  assert.ok(body.includes('\x0cservice.name') && body.includes('\x09named job'));
 });
 
 test('what a busy collector does not take is sent again, and what it refuses is dropped', async (t) => {

@@ -2,27 +2,30 @@ import type { ClientRequest } from 'node:http';
 import type { Attributes } from '@opentelemetry/api';
 import type { Resource } from '@opentelemetry/resources';
 import type { BatchSpanProcessor, ReadableSpan, SpanExporter } from '@opentelemetry/sdk-trace';
-import { type Clock, pause } from '../env/index.js';
+import { ByteWriter } from '../bytes/index.js';
+import { type Clock, pause, type Random } from '../env/index.js';
 import { httpRequest } from '../network/index.js';
 import { nativePackageRequire } from '../system/index.js';
+import type { ExporterSettings } from './exporter-settings.js';
+import { type CollectorResponse, MAX_ATTEMPTS, MAX_RETRY_DELAY_MS, retryDelayMs } from './retries.js';
 import type { Span } from './span.js';
 import type { SpanReceiver } from './tracer.js';
 
-export interface SpanSenderOptions {
-  /** The address to which traces are posted. */
-  readonly url: URL;
+export interface SpanSenderOptions extends Omit<ExporterSettings, 'resource'> {
   /** Describes this process (semantic conventions of OpenTelemetry for resources). */
   readonly resource: Attributes;
   readonly clock: Clock;
+  readonly random: Random;
   /** Called when the collector stops taking spans, and when it takes them again. */
   readonly report: (message: string, facts: Readonly<Record<string, unknown>>) => void;
 }
 
 /** Spans that do not fit into the queue are dropped. */
 const BATCHING = { scheduledDelayMillis: 1000, maxExportBatchSize: 512, maxQueueSize: 8192 };
-/** Two attempts and the delay between them fit into the 30 s that the batch processor allows for an export. */
 const RESPONSE_TIMEOUT_MS = 10_000;
-const RETRY_DELAY_MS = 5000;
+/** The batch processor must not begin another export while one is still being retried. */
+const EXPORT_TIMEOUT_MS = MAX_ATTEMPTS * (RESPONSE_TIMEOUT_MS + MAX_RETRY_DELAY_MS);
+const MAX_RESPONSE_BYTES = 64 << 10;
 /** How long the process waits for the collector before it exits. */
 const CLOSE_TIMEOUT_MS = 1000;
 /** The wall clock has whole ms. When it differs by more than this from the expected time, somebody has set it. */
@@ -41,6 +44,8 @@ function loadOpenTelemetry() {
   };
 }
 
+type OpenTelemetry = ReturnType<typeof loadOpenTelemetry>;
+
 /**
  * Sends spans to a collector with OTLP over HTTP. No call waits for it. OpenTelemetry's SDK queues, batches and encodes
  * the spans. Its HTTP transport is not used, because it has no deadline for a response and cannot be cancelled.
@@ -49,6 +54,7 @@ export class SpanSender implements SpanReceiver {
   private readonly otel = loadOpenTelemetry();
   private readonly options: SpanSenderOptions;
   private readonly resource: Resource;
+  private readonly serializer: OpenTelemetry['otlp']['JsonTraceSerializer'];
   private readonly processor: BatchSpanProcessor;
   private readonly requests = new Set<ClientRequest>();
   private readonly closing = new AbortController();
@@ -58,7 +64,7 @@ export class SpanSender implements SpanReceiver {
   private epochMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: SpanSenderOptions) {
-    const { core, resources, sdk } = this.otel;
+    const { core, otlp, resources, sdk } = this.otel;
     const exporter: SpanExporter = {
       export: (spans, done) => {
         // `send` reports failures itself. The processor would only abandon its shutdown after one.
@@ -67,8 +73,9 @@ export class SpanSender implements SpanReceiver {
       shutdown: async () => undefined,
     };
     this.options = options;
+    this.serializer = options.isJson ? otlp.JsonTraceSerializer : otlp.ProtobufTraceSerializer;
     this.resource = resources.resourceFromAttributes(options.resource);
-    this.processor = new sdk.BatchSpanProcessor({ exporter, ...BATCHING });
+    this.processor = new sdk.BatchSpanProcessor({ exporter, ...BATCHING, exportTimeoutMillis: EXPORT_TIMEOUT_MS });
   }
 
   add(span: Span): void {
@@ -109,45 +116,68 @@ export class SpanSender implements SpanReceiver {
     limit.cancel();
   }
 
-  /** Posts a batch, and once more after a temporary failure. */
+  /** Posts a batch, and again after temporary failures. `close` ends the delay, and allows one last attempt. */
   private async send(spans: ReadableSpan[]): Promise<void> {
-    const body = this.otel.otlp.JsonTraceSerializer.serializeRequest(spans);
-    const response = await this.post(body);
-    this.report(response);
-    if (!isRetriable(response) || this.closing.signal.aborted) return;
-    await pause(this.options.clock, RETRY_DELAY_MS, this.closing.signal);
-    this.report(await this.post(body));
+    const { clock, random } = this.options;
+    const body = this.serializer.serializeRequest(spans);
+    for (let attempts = 1; ; attempts++) {
+      const response = await this.post(body);
+      this.report(this.problemOf(response));
+      const delayMs = retryDelayMs(response, attempts, clock.nowMs(), random);
+      if (delayMs === undefined || this.closing.signal.aborted) return;
+      await pause(clock, delayMs, this.closing.signal);
+    }
   }
 
-  /** Resolves to the status of the response, or to the reason why there is none. */
-  private post(body: Uint8Array | undefined): Promise<number | Error> {
-    const { url, clock } = this.options;
+  /** Resolves to the response, or to the reason why there is none. */
+  private post(body: Uint8Array | undefined): Promise<CollectorResponse | Error> {
+    const { url, clock, isJson } = this.options;
+    const type = isJson ? 'application/json' : 'application/x-protobuf';
+    const headers = { 'user-agent': 'rfs', ...this.options.headers, 'content-type': type };
     return new Promise((resolve) => {
-      const request = httpRequest(url, { method: 'POST', headers: { 'Content-Type': 'application/json' } });
+      const request = httpRequest(url, { method: 'POST', headers });
       // The timeout covers the whole response, because a collector could trickle bytes indefinitely.
       const limit = clock.setTimer(RESPONSE_TIMEOUT_MS, () => request.destroy(new Error('the request timed out')));
-      const finish = (response: number | Error): void => {
+      const finish = (response: CollectorResponse | Error): void => {
         limit.cancel();
         this.requests.delete(request);
         resolve(response);
       };
       request.once('response', (response) => {
-        response.resume().on('error', finish);
-        response.on('end', () => finish(response.statusCode ?? 0));
+        const received = new ByteWriter(256);
+        let bytes = 0;
+        response.on('error', finish).on('data', (chunk: Buffer) => {
+          if (bytes < MAX_RESPONSE_BYTES) received.bytes(chunk);
+          bytes += chunk.length;
+        });
+        const { statusCode: status = 0, headers: given } = response;
+        response.on('end', () => finish({ status, retryAfter: given['retry-after'], body: received.copy() }));
       });
       this.requests.add(request);
       request.on('error', finish).end(body);
     });
   }
 
+  /** Why spans were not taken; undefined if all were. A collector reports a partial success with the status 200. */
+  private problemOf(response: CollectorResponse | Error): string | number | undefined {
+    if (response instanceof Error) return response.message;
+    if (response.status >= 300) return response.status;
+    try {
+      const { rejectedSpans, errorMessage } = this.serializer.deserializeResponse(response.body).partialSuccess ?? {};
+      return Number(rejectedSpans) > 0 ? `${rejectedSpans} spans were rejected: ${errorMessage ?? ''}` : undefined;
+    } catch {
+      return 'the response is not OTLP';
+    }
+  }
+
   /** Reports only changes, so that a collector that is unavailable does not fill the log. */
-  private report(response: number | Error): void {
-    const hasFailed = response instanceof Error || response >= 300;
+  private report(reason: string | number | undefined): void {
+    const hasFailed = reason !== undefined;
     if (hasFailed === this.isFailing) return;
     this.isFailing = hasFailed;
     const { report, url } = this.options;
-    const reason = response instanceof Error ? response.message : response;
-    if (hasFailed) report('traces cannot be sent', { url: url.href, reason });
+    // The rest of the URL may have credentials.
+    if (hasFailed) report('traces cannot be sent', { url: url.origin + url.pathname, reason });
     else report('traces are sent again', {});
   }
 
@@ -158,9 +188,4 @@ export class SpanSender implements SpanReceiver {
     if (Math.abs(differenceMs - this.epochMs) > CLOCK_STEP_MS) this.epochMs = differenceMs;
     else this.epochMs = Math.max(this.epochMs, differenceMs);
   }
-}
-
-/** False when the collector would refuse the same spans again. */
-function isRetriable(response: number | Error): boolean {
-  return typeof response !== 'number' || response >= 500 || response === 408 || response === 429;
 }
