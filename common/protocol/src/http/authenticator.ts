@@ -19,17 +19,17 @@ import {
 } from '../tokens/index.js';
 import type { ProxyUserAuthorizer } from '../users/index.js';
 import { isFromClusterMember, markConnectionAuthenticated } from './connection.js';
-import { SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
+import { joinedCookieOf, SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
 import {
   authorizationHeaderCredentials,
   bearerTokenOf,
-  cookieOf,
   parseClaimedUser,
   type QueryParameterLookup,
   queryParametersOf,
 } from './credentials.js';
 import { queueLogin } from './login-queue.js';
-import type { OidcProvider } from './oidc.js';
+import type { OidcProvider } from './oidc/provider.js';
+import { ACCESS_TOKEN_HEADER } from './oidc/user-info.js';
 
 /** An authenticated caller. */
 export interface HttpLogin {
@@ -198,11 +198,12 @@ export class HttpAuthenticator {
   ): Promise<Proven | Failure> {
     // The alphabet of delegation tokens has no dot.
     if (!text.includes('.')) return this.counted('TOKEN', request, await verifyToken(ways.tokens, text, consistency));
+    const accessToken = request.headers[ACCESS_TOKEN_HEADER]?.toString();
     const found = await this.checkInTurn(
       'OIDC',
       request,
       async () =>
-        ways.oidc?.verify(text, (user, issuedMs) => isRevoked(ways, user, issuedMs)) ??
+        ways.oidc?.verify(text, (user, issuedMs) => isRevoked(ways, user, issuedMs), accessToken) ??
         authenticationFailure('rfs.oidc.issuer is not set, so no JWT is accepted'),
     );
     return isFailure(found) ? found : { ...found, realUser: undefined, authMethod: 'OIDC' };
@@ -247,9 +248,9 @@ export class HttpAuthenticator {
     if (negotiation !== undefined)
       return this.checkInTurn('KERBEROS', request, () => negotiate(ways, negotiation, response));
     if (isFromClusterMember(request)) return named(parameters, ways.owner, 'CERTIFICATE');
-    const session = await sessionIn(ways, cookieOf(headers, SESSION_COOKIE));
+    const session = await sessionIn(ways, joinedCookieOf(headers, SESSION_COOKIE));
     if (session !== undefined) return session;
-    const token = ways.cookies && cookieOf(headers, TOKEN_COOKIE);
+    const token = ways.cookies && joinedCookieOf(headers, TOKEN_COOKIE);
     if (token === undefined) return authenticationFailure(adviceFor(ways));
     const found = await this.verifyBearer(ways, request, token, consistency);
     if (!isFailure(found) || found.code !== 'InvalidToken') return found;

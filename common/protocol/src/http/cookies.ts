@@ -1,8 +1,9 @@
 import { createHmac } from 'node:crypto';
-import type { ServerResponse } from 'node:http';
+import type { IncomingHttpHeaders, ServerResponse } from 'node:http';
 import type { Clock } from '@rfs/base/env';
 import { isSamePassword } from '../tokens/index.js';
 import { isOverTls } from './connection.js';
+import { cookieOf } from './credentials.js';
 
 /** The signed cookie of a login, with the name and the format of Hadoop's AuthenticationFilter. */
 export const SESSION_COOKIE = 'hadoop.auth';
@@ -10,8 +11,23 @@ export const SESSION_COOKIE = 'hadoop.auth';
  * The cookie of a browser that has logged in with a delegation token. It contains the token, and so expires with it.
  */
 export const TOKEN_COOKIE = 'rfs.token';
-/** Browsers silently drop longer cookies. */
-export const MAX_COOKIE_BYTES = 4000;
+/** Browsers silently drop longer cookies. A longer value continues in the cookies NAME.1, NAME.2 and so on. */
+const MAX_COOKIE_BYTES = 4000;
+/** The groups of a login need at most four. */
+const MAX_PARTS = 5;
+
+/** The value that `SignedCookies.set` has stored in one cookie or in several. */
+export function joinedCookieOf(headers: IncomingHttpHeaders, name: string): string | undefined {
+  let value = '';
+  for (let index = 0; index < MAX_PARTS && value.length === index * MAX_COOKIE_BYTES; index++) {
+    value += cookieOf(headers, partName(name, index)) ?? '';
+  }
+  return value || undefined;
+}
+
+function partName(name: string, index: number): string {
+  return index === 0 ? name : `${name}.${index}`;
+}
 
 export interface SignedCookieOptions {
   readonly clock: Clock;
@@ -58,6 +74,14 @@ export class SignedCookies {
 
   /** Sets a session cookie, or removes it. Scripts cannot read the cookie, and other sites cannot use it. */
   set(response: ServerResponse, name: string, value: string | undefined): void {
+    for (let index = 0; index < MAX_PARTS; index++) {
+      const part = value?.slice(index * MAX_COOKIE_BYTES, (index + 1) * MAX_COOKIE_BYTES) || undefined;
+      const each = partName(name, index);
+      if (index === 0 || (part ?? cookieOf(response.req.headers, each)) !== undefined) this.setPart(response, each, part);
+    }
+  }
+
+  private setPart(response: ServerResponse, name: string, value: string | undefined): void {
     const { domain } = this.options;
     const attributes = [
       value === undefined ? `${name}=; Max-Age=0` : `${name}="${value}"`,

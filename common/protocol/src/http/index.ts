@@ -18,9 +18,9 @@ export {
   queryParametersOf,
   redactUrlSecrets,
 } from './credentials.js';
-export { loginWithDeviceFlow } from './device-flow.js';
 export { queueLogin } from './login-queue.js';
 export type { LoginMethods, TokenResponse } from './login-routes.js';
+export { loginWithDeviceFlow } from './oidc/device-flow.js';
 export { sendHttpRefusal } from './refusals.js';
 export type { RoutesByAccessLevel } from './route-access.js';
 export { accessByRoute } from './route-access.js';

@@ -9,9 +9,10 @@ import {
   missingCsrfHeaderFailure,
 } from './authenticator.js';
 import { isOverTls } from './connection.js';
-import { MAX_COOKIE_BYTES, SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
-import { type ClaimedUser, cookieOf } from './credentials.js';
-import type { OidcProvider, PendingOidcLogin } from './oidc.js';
+import { joinedCookieOf, SESSION_COOKIE, type SignedCookies, TOKEN_COOKIE } from './cookies.js';
+import type { ClaimedUser } from './credentials.js';
+import type { DeviceFlowSettings } from './oidc/device-flow.js';
+import type { OidcProvider, PendingOidcLogin } from './oidc/provider.js';
 import { sendHttpRefusal } from './refusals.js';
 
 /** The response of /auth/methods: the available login methods. */
@@ -19,13 +20,9 @@ export interface LoginMethods {
   readonly kerberos: boolean;
   /** The reason why this browser's last login at the provider failed. It is reported once. */
   readonly refusal?: string | undefined;
-  readonly oidc?: {
-    readonly issuer: string;
+  readonly oidc?: DeviceFlowSettings & {
     /** Whether the console is registered as a client of the provider. */
     readonly browser: boolean;
-    readonly deviceClientId: string | undefined;
-    readonly scopes: string;
-    readonly audiences: readonly string[];
   };
 }
 
@@ -52,13 +49,13 @@ export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthen
   scope.get('/auth/methods', ({ headers }, reply): LoginMethods => {
     const kerberos = ways.negotiate !== undefined;
     if (oidc === undefined) return { kerberos };
-    const refusal = cookies.verify(REFUSAL_COOKIE, cookieOf(headers, REFUSAL_COOKIE))?.get('message') ?? undefined;
+    const refusal = cookies.verify(REFUSAL_COOKIE, joinedCookieOf(headers, REFUSAL_COOKIE))?.get('message') ?? undefined;
     if (refusal !== undefined) cookies.set(reply.raw, REFUSAL_COOKIE, undefined);
-    const { issuer, clientId, deviceClientId, scopes, audiences } = oidc.settings;
+    const { issuer, clientId, deviceClientId, deviceClientSecret, scopes, audiences } = oidc.settings;
     return {
       kerberos,
       refusal,
-      oidc: { issuer: issuer.href, browser: clientId !== undefined, deviceClientId, scopes, audiences },
+      oidc: { issuer: issuer.href, browser: clientId !== undefined, deviceClientId, deviceClientSecret, scopes, audiences },
     };
   });
   scope.get('/auth/token', (request, reply) => {
@@ -74,11 +71,9 @@ export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthen
     const proven = await authenticator.verifyBearer(ways, request.raw, String(request.body?.token ?? '').trim());
     // With 401, a browser would try Kerberos.
     if (isFailure(proven)) return sendHttpRefusal(reply, proven, 403);
-    const refusal =
-      proven.token === undefined
-        ? beginSession(cookies, reply, SESSION_COOKIE, createSessionCookie(cookies, proven))
-        : beginSession(cookies, reply, TOKEN_COOKIE, Buffer.from(proven.token, 'base64url').toString('base64url'));
-    return refusal === undefined ? { user: proven.user } : sendHttpRefusal(reply, refusal, 403);
+    if (proven.token === undefined) beginSession(cookies, reply, SESSION_COOKIE, createSessionCookie(cookies, proven));
+    else beginSession(cookies, reply, TOKEN_COOKIE, Buffer.from(proven.token, 'base64url').toString('base64url'));
+    return { user: proven.user };
   });
   scope.delete('/auth/session', (request, reply) => {
     if (request.headers[CSRF_HEADER] === undefined) return sendHttpRefusal(reply, missingCsrfHeaderFailure());
@@ -104,25 +99,21 @@ function addCodeFlow(
     return reply.redirect(started.url.href);
   });
   scope.get(CALLBACK, async (request, reply) => {
-    const fields = cookies.verify(PENDING_COOKIE, cookieOf(request.headers, PENDING_COOKIE));
+    const fields = cookies.verify(PENDING_COOKIE, joinedCookieOf(request.headers, PENDING_COOKIE));
     cookies.set(reply.raw, PENDING_COOKIE, undefined);
     if (fields === undefined) return showRefusal(cookies, reply, authenticationFailure('The login timed out'));
     const pending = Object.fromEntries(fields) as PendingOidcLogin;
     const found = await authenticator.checkInTurn('OIDC', request.raw, () => oidc.finish(pending, queryOf(request)));
     if (isFailure(found)) return showRefusal(cookies, reply, found);
     const session = createSessionCookie(cookies, { ...found, realUser: undefined, authMethod: 'OIDC' });
-    const refusal = beginSession(cookies, reply, SESSION_COOKIE, session);
-    return refusal === undefined ? reply.redirect(fields.get('next') ?? '/') : showRefusal(cookies, reply, refusal);
+    beginSession(cookies, reply, SESSION_COOKIE, session);
+    return reply.redirect(fields.get('next') ?? '/');
   });
 }
 
-function beginSession(cookies: SignedCookies, reply: FastifyReply, name: string, value: string): Failure | undefined {
-  if (value.length > MAX_COOKIE_BYTES) {
-    return authenticationFailure('The groups of this user do not fit into a cookie; let the provider send fewer');
-  }
+function beginSession(cookies: SignedCookies, reply: FastifyReply, name: string, value: string): void {
   cookies.set(reply.raw, name === TOKEN_COOKIE ? SESSION_COOKIE : TOKEN_COOKIE, undefined);
   cookies.set(reply.raw, name, value);
-  return undefined;
 }
 
 /**

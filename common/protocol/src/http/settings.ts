@@ -33,7 +33,7 @@ import {
 } from '../users/index.js';
 import { HttpAuthenticator, type HttpAuthMethods, type SpnegoVerifier } from './authenticator.js';
 import { SignedCookies } from './cookies.js';
-import { OidcProvider, type OidcSettings } from './oidc.js';
+import { OidcProvider, type OidcSettings } from './oidc/provider.js';
 import type { HttpPorts } from './server.js';
 import { createSpnegoVerifier } from './spnego.js';
 
@@ -100,23 +100,27 @@ function waysOf(config: Config, deps: AuthenticatorDeps, oidc: OidcProvider | un
   };
 }
 
-function oidcSettingsOf(config: Config): OidcSettings | undefined {
+/** The settings rfs.oidc.*; undefined without an issuer. */
+export function oidcSettingsOf(config: Config): OidcSettings | undefined {
   const issuer = config.get(options.oidcIssuer);
   if (issuer === undefined) return undefined;
   const clientId = config.get(options.oidcClientId);
   const deviceClientId = config.get(options.oidcDeviceClientId) ?? clientId;
   const clients = [...new Set([clientId, deviceClientId])].filter((id) => id !== undefined);
+  const userPattern = config.get(webOptions.webUserPattern);
   return {
     issuer,
     clientId,
     clientSecret: config.get(options.oidcClientSecret),
     deviceClientId,
+    deviceClientSecret: config.get(options.oidcDeviceClientSecret),
     audiences: config.get(options.oidcAudiences) ?? clients,
     scopes: config.get(options.oidcScopes),
     userClaim: config.get(options.oidcUserClaim),
     groupsClaim: config.get(options.oidcGroupsClaim),
     allowsSuperusers: config.get(options.oidcAllowsSuperusers),
-    userPattern: config.get(webOptions.webUserPattern).whole,
+    userPattern: userPattern.whole,
+    hasDefaultUserPattern: userPattern.text === webOptions.webUserPattern.defaultText,
   };
 }
 

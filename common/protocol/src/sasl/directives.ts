@@ -1,7 +1,7 @@
 import { SaslError } from './security-layer.js';
 
-/** RFC 2831 allows 2048 bytes for a challenge and 4096 for a response. */
-const MAX_MESSAGE_BYTES = 4096;
+/** RFC 2831 allows 4096 bytes for a response, which is too little for a token with 200 groups. */
+const MAX_MESSAGE_BYTES = 8192;
 const DEFAULT_BUFFER_BYTES = 65536;
 /** A smaller buffer would make us wrap a few bytes at a time. */
 const MIN_BUFFER_BYTES = 1024;

@@ -1,6 +1,7 @@
 import { type ByteReader, ByteWriter } from '@rfs/base/bytes';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 import type { TokenProto } from '../messages/index.js';
+import { encodeTokenGroups, readTokenGroups } from './groups.js';
 import { decodeOrEofFailure } from './token.js';
 import { readHadoopText, readVariableLong, writeHadoopText, writeVariableLong } from './writable.js';
 
@@ -36,6 +37,14 @@ export function fitsHadoopTokenFormat(owner: string, groups: readonly string[] |
   return groups === undefined && !looksLikePrincipal(owner);
 }
 
+/**
+ * False if Hadoop's Java client cannot log in to RPC with this token. The JDK's DigestMD5Client sends at most 4096 bytes:
+ * the identifier as base64, and about 260 others.
+ */
+export function fitsJavaSaslResponse({ identifier }: Pick<TokenProto, 'identifier'>): boolean {
+  return identifier.length <= 2850;
+}
+
 /** Reads a token's identifier. */
 export function decodeDelegationTokenIdentifier({
   identifier,
@@ -64,9 +73,7 @@ export function readTokenIdentifier(reader: ByteReader): DelegationTokenIdentifi
 
 function readGroups(reader: ByteReader): { groups?: string[] } {
   const count = readVariableLong(reader);
-  const groups: string[] = [];
-  while (groups.length < count) groups.push(readHadoopText(reader));
-  return count === NO_GROUPS ? {} : { groups };
+  return count === NO_GROUPS ? {} : { groups: readTokenGroups(reader, count) };
 }
 
 /** The bytes of a token's identifier. */
@@ -76,9 +83,10 @@ export function encodeDelegationTokenIdentifier(token: DelegationTokenIdentifier
   writer.uint8(VERSION);
   for (const name of [owner, renewer, realUser]) writeHadoopText(writer, name);
   for (const number of [issueDateMs, maxDateMs, sequenceNumber, masterKeyId]) writeVariableLong(writer, number);
-  if (groups !== undefined) writeVariableLong(writer, groups.length);
-  else if (looksLikePrincipal(owner) && !token.ownerIsPrincipal) writeVariableLong(writer, NO_GROUPS);
-  for (const group of groups ?? []) writeHadoopText(writer, group);
+  if (groups !== undefined) {
+    writeVariableLong(writer, groups.length);
+    writer.bytes(encodeTokenGroups(groups));
+  } else if (looksLikePrincipal(owner) && !token.ownerIsPrincipal) writeVariableLong(writer, NO_GROUPS);
   return writer.copy();
 }
 

@@ -18,8 +18,10 @@ export {
   describeDelegationToken,
   encodeDelegationTokenIdentifier,
   fitsHadoopTokenFormat,
+  fitsJavaSaslResponse,
   readTokenIdentifier,
 } from './delegation.js';
+export { encodeTokenGroups, MAX_TOKEN_GROUP_BYTES } from './groups.js';
 export { isSamePassword, tokenPassword } from './password.js';
 export { tokenFromUrlString, tokenUrlString } from './token.js';
 export { readTokenFile, writeTokenFile } from './token-file.js';

@@ -56,7 +56,8 @@ export const delegationTokenCalls = {
       }
       const { rfsOwner, rfsLifetimeMs } = request;
       const owner = rfsOwner === undefined ? context : { user: rfsOwner, realUser: undefined, groups: undefined };
-      const renewer = request.renewer === '' ? '' : deps.shortName(request.renewer);
+      // The owner's name may be an address. Shortened like a principal, it would name another user.
+      const renewer = ['', owner.user].includes(request.renewer) ? request.renewer : deps.shortName(request.renewer);
       const refusal =
         checkNotByToken(context, 'issued') ??
         (rfsOwner === undefined && rfsLifetimeMs === undefined ? undefined : checkSuperuser(caller)) ??

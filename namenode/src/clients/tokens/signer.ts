@@ -7,6 +7,8 @@ import type { ClusterSecret } from '@rfs/protocol/rpc';
 import {
   type DelegationTokenIdentifier,
   encodeDelegationTokenIdentifier,
+  encodeTokenGroups,
+  MAX_TOKEN_GROUP_BYTES,
   type TokenOwner,
   tokenPassword,
 } from '@rfs/protocol/tokens';
@@ -24,9 +26,6 @@ export function tokenConfig(config: Config) {
     maxPerUser: config.get(options.maxTokensPerUser),
   };
 }
-
-/** As base64, an identifier must fit into a response of DIGEST-MD5, which has at most 4096 bytes (RFC 2831, 2.1.2). */
-const MAX_NAME_BYTES = 2500;
 
 /**
  * Signs delegation tokens. The keys are derived from the cluster's secret and the time, so all namenodes have them, and
@@ -102,6 +101,6 @@ export function checkTokenNames(
   if (user === '' || names.some(({ length }) => length > MAX_TOKEN_NAME_LENGTH)) {
     return failure('IOException', `The names in a delegation token must have 1 to ${MAX_TOKEN_NAME_LENGTH} characters`);
   }
-  if (Buffer.byteLength([...names, ...groups].join('  ')) <= MAX_NAME_BYTES) return undefined;
-  return failure('IOException', `The groups of ${user} take more than the ${MAX_NAME_BYTES} bytes that a token has`);
+  if (encodeTokenGroups(groups).length <= MAX_TOKEN_GROUP_BYTES) return undefined;
+  return failure('IOException', `The groups of ${user} take more than the ${MAX_TOKEN_GROUP_BYTES} bytes that a token has`);
 }

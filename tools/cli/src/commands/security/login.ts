@@ -11,7 +11,7 @@ import {
   parseRemoteException,
 } from '@rfs/client/http';
 import { type LoginMethods, loginWithDeviceFlow } from '@rfs/protocol/http';
-import { decodeDelegationTokenIdentifier, tokenFromUrlString } from '@rfs/protocol/tokens';
+import { decodeDelegationTokenIdentifier, fitsJavaSaslResponse, tokenFromUrlString } from '@rfs/protocol/tokens';
 import yargs from 'yargs';
 import { clientConfig, resolveAuthorityAndPath, takeGenericOptions } from '../../hadoop/index.js';
 import { createCommand, parseOptions, UsageError, unwrapParagraphs } from '../../options/index.js';
@@ -23,6 +23,10 @@ const HELP = `rfs login [--out FILE] [--renewer USER]
 Logs in with the cluster's OIDC provider, and saves a delegation token. You confirm the login in a browser, which may be on
 another machine. Hadoop's clients and rfs read the token from the file in HADOOP_TOKEN_FILE_LOCATION. Keep the
 file as secret as a password.`;
+
+const TOO_LARGE_FOR_JAVA =
+  "You have too many groups for Hadoop's Java client to use this token with hdfs://. Use swebhdfs:// there, or have " +
+  'the provider send only the groups of this application.';
 
 const TIMEOUT_MS = 10_000;
 
@@ -44,10 +48,10 @@ export const loginCommand = createCommand('login', async (args, context) => {
   const { authority } = resolveAuthorityAndPath('/', defaultFs, '/');
   const client = new HttpClient({ config, user, credentials });
   const { namenode, oidc } = await findProvider(client, configuredHttpAddresses(authority, config));
-  const bearer = await loginWithDeviceFlow(oidc, new HttpConnections(config), (address, code) =>
+  const { bearer, headers } = await loginWithDeviceFlow(oidc, new HttpConnections(config), (address, code) =>
     terminal.err([`Open ${address}\n`, `and confirm the code ${code}\n`]),
   );
-  const token = await fetchToken(client.as({ user, bearer }), namenode, parsed.renewer);
+  const token = await fetchToken(client.as({ user, bearer }), namenode, headers, parsed.renewer);
   const facts = decodeDelegationTokenIdentifier(token);
   if (isFailure(facts)) throw new FailureError(facts);
   const file = resolve(
@@ -57,6 +61,7 @@ export const loginCommand = createCommand('login', async (args, context) => {
   await saveToken(file, token, authority, config).catch((error: Error) => {
     throw new UsageError(`the token cannot be saved: ${error.message}`);
   });
+  if (!fitsJavaSaslResponse(token)) terminal.err(terminatedLines(TOO_LARGE_FOR_JAVA));
   const text = [
     `You are logged in as ${facts.owner}. To use the token:`,
     '',
@@ -85,9 +90,9 @@ async function findProvider(client: HttpClient, namenodes: readonly Address[]) {
   throw new UsageError(`no namenode responds: ${reasons.join('; ')}`);
 }
 
-async function fetchToken(client: HttpClient, namenode: Address, renewer = '') {
+async function fetchToken(client: HttpClient, namenode: Address, headers: Record<string, string>, renewer = '') {
   const url = client.urlOf(namenode, `/webhdfs/v1/?${new URLSearchParams({ op: 'GETDELEGATIONTOKEN', renewer })}`);
-  const response = await client.fetch(url).catch((error) => {
+  const response = await client.fetch(url, { headers }).catch((error) => {
     throw new FailureError(fetchErrorToRefusal(error, url.host));
   });
   const text = await response.text();

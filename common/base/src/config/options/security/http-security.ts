@@ -152,6 +152,11 @@ export const httpSecurityOptions = {
     type: stringSetting(),
     help: 'The public OIDC client ID for "rfs login". By default, the console\'s client.',
   }),
+  oidcDeviceClientSecret: defineOptionalOption({
+    key: 'rfs.oidc.device-client-secret',
+    type: stringSetting(),
+    help: 'The secret that Google requires of the client for "rfs login". Namenodes give it to anybody who asks.',
+  }),
   oidcAudiences: defineOptionalOption({
     key: 'rfs.oidc.audiences',
     type: listSetting(),
@@ -184,7 +189,7 @@ export const httpSecurityOptions = {
   }),
 };
 
-const { keystore, oidcIssuer, oidcClientId, oidcAudiences } = httpSecurityOptions;
+const { keystore, oidcIssuer, oidcClientId, oidcClientSecret, oidcDeviceClientSecret, oidcAudiences } = httpSecurityOptions;
 
 /** Conditions that these settings must meet together. */
 export const httpSecurityRules: readonly ConfigRule[] = [
@@ -209,6 +214,15 @@ export const httpSecurityRules: readonly ConfigRule[] = [
       return isForUs
         ? undefined
         : 'a client or an audience is required; otherwise tokens for any other service would be accepted';
+    },
+  },
+  {
+    options: [oidcDeviceClientSecret],
+    check: (config) => {
+      const published = config.get(oidcDeviceClientSecret);
+      return published !== undefined && published === config.get(oidcClientSecret)
+        ? 'this secret is public, so "rfs login" needs another client than the console'
+        : undefined;
     },
   },
 ];
