@@ -300,7 +300,7 @@ export class TestGroupNamenode implements RaftGroup, LeaderForwarder {
     const groups = new GroupMapping('root=supergroup;alice=staff', (_user, done) => done([]), clock, 1e6);
     this.services = new Services({
       secret: new ClusterSecret('the secret of a simulated cluster'),
-      shortName: (principal) => principal,
+      shortName: (principal) => principal.replace(/@EXAMPLE\.COM$/, ''),
       random: seededRandom(self),
       machine,
       blocks,

@@ -77,7 +77,8 @@ export class SignedCookies {
     for (let index = 0; index < MAX_PARTS; index++) {
       const part = value?.slice(index * MAX_COOKIE_BYTES, (index + 1) * MAX_COOKIE_BYTES) || undefined;
       const each = partName(name, index);
-      if (index === 0 || (part ?? cookieOf(response.req.headers, each)) !== undefined) this.setPart(response, each, part);
+      if (index === 0 || (part ?? cookieOf(response.req.headers, each)) !== undefined)
+        this.setPart(response, each, part);
     }
   }
 

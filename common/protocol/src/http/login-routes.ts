@@ -49,13 +49,21 @@ export function addLoginRoutes(scope: FastifyInstance, authenticator: HttpAuthen
   scope.get('/auth/methods', ({ headers }, reply): LoginMethods => {
     const kerberos = ways.negotiate !== undefined;
     if (oidc === undefined) return { kerberos };
-    const refusal = cookies.verify(REFUSAL_COOKIE, joinedCookieOf(headers, REFUSAL_COOKIE))?.get('message') ?? undefined;
+    const refusal =
+      cookies.verify(REFUSAL_COOKIE, joinedCookieOf(headers, REFUSAL_COOKIE))?.get('message') ?? undefined;
     if (refusal !== undefined) cookies.set(reply.raw, REFUSAL_COOKIE, undefined);
     const { issuer, clientId, deviceClientId, deviceClientSecret, scopes, audiences } = oidc.settings;
     return {
       kerberos,
       refusal,
-      oidc: { issuer: issuer.href, browser: clientId !== undefined, deviceClientId, deviceClientSecret, scopes, audiences },
+      oidc: {
+        issuer: issuer.href,
+        browser: clientId !== undefined,
+        deviceClientId,
+        deviceClientSecret,
+        scopes,
+        audiences,
+      },
     };
   });
   scope.get('/auth/token', (request, reply) => {

@@ -150,6 +150,26 @@ test('the signed cookie cannot be changed, expires, and changes nothing for othe
   assert.equal((await request(ME, { cookie })).status, 401);
 });
 
+test('a session with 200 groups is split into cookies that browsers keep, and a logout removes them all', async (t) => {
+  const { settings, sign } = await startFakeOidcProvider(t);
+  const { request } = await openSecureTestServer(t, { ...settings, 'rfs.oidc.groups-claim': 'groups' });
+  // Each byte of these names is escaped in a cookie.
+  const groups = Array.from({ length: 200 }, (_, index) => `${String.fromCharCode(0x400 + index).repeat(11)}&`);
+  const cookiesIn = ({ headers }: TestHttpResponse) =>
+    (headers['set-cookie'] as string[]).filter((each) => each.startsWith('hadoop.auth'));
+  const given = cookiesIn(await request('/auth/session', CHANGE, POST, { token: await sign({ groups }) }));
+  assert.ok(given.every(({ length }) => length <= 4096));
+  const parts = given.map((each) => each.split(';')[0] as string);
+  const cookie = parts.join('; ');
+  assert.deepEqual((await request(ME, { cookie })).body.groups, groups);
+  assert.equal((await request(ME, { cookie: parts.toSpliced(1, 1).join('; ') })).status, 401);
+  const removed = cookiesIn(await request('/auth/session', { cookie, ...CHANGE }, { method: 'DELETE' }));
+  assert.deepEqual(
+    removed.map((each) => each.split('=; Max-Age=0')[0]),
+    parts.map((each) => each.split('=')[0]),
+  );
+});
+
 test('the session of a pasted token ends with the token', async (t) => {
   const { request, cancelled } = await openSecureTestServer(t);
   const cookie = cookieIn(await request('/auth/session', CHANGE, POST, { token: ` ${createTestToken('ann')}\n` }));

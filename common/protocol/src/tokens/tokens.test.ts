@@ -8,7 +8,9 @@ import {
   decodeDelegationTokenIdentifier,
   describeDelegationToken,
   encodeDelegationTokenIdentifier,
+  fitsJavaSaslResponse,
 } from './delegation.js';
+import { encodeTokenGroups } from './groups.js';
 import { readTokenFile, writeTokenFile } from './index.js';
 import { tokenFromUrlString, tokenUrlString } from './token.js';
 
@@ -48,6 +50,33 @@ test('an identifier written by Hadoop can be read', () => {
     'token for alice: HDFS_DELEGATION_TOKEN owner=alice, renewer=root, realUser=, issueDate=1, maxDate=1, ' +
       'sequenceNumber=5, masterKeyId=7',
   );
+});
+
+const ANN = {
+  ...{ owner: 'ann@example.com', renewer: 'ann@example.com', realUser: '' },
+  ...{ issueDateMs: 2 ** 41, maxDateMs: 2 ** 41, sequenceNumber: 2 ** 30, masterKeyId: 20_000 },
+};
+
+test('the groups of an identifier keep their spelling and their order, also when UUIDs are packed', () => {
+  const group = fc.oneof(
+    fc.uuid(),
+    fc.uuid().map((id) => id.toUpperCase()),
+    fc.string({ unit: 'grapheme' }),
+  );
+  fc.assert(
+    fc.property(fc.array(group, { maxLength: 200, size: 'max' }), (groups) => {
+      const identifier = encodeDelegationTokenIdentifier({ ...ANN, groups });
+      assert.deepEqual(decodeDelegationTokenIdentifier({ identifier }), { ...ANN, groups });
+    }),
+  );
+});
+
+test("few UUIDs are written as names, as in release 1.0, and 170 fit into the SASL response of Java's client", () => {
+  const id = '0a1b2c3d-aaaa-4bbb-8ccc-0123456789ab';
+  assert.equal(Buffer.from(encodeTokenGroups(Array(67).fill(id))).toString(), `\x24${id}`.repeat(67));
+  const fits = (count: number) =>
+    fitsJavaSaslResponse({ identifier: encodeDelegationTokenIdentifier({ ...ANN, groups: Array(count).fill(id) }) });
+  assert.deepEqual([fits(170), fits(200)], [true, false]);
 });
 
 test('an identifier of another version is refused', () => {

@@ -102,5 +102,8 @@ export function checkTokenNames(
     return failure('IOException', `The names in a delegation token must have 1 to ${MAX_TOKEN_NAME_LENGTH} characters`);
   }
   if (encodeTokenGroups(groups).length <= MAX_TOKEN_GROUP_BYTES) return undefined;
-  return failure('IOException', `The groups of ${user} take more than the ${MAX_TOKEN_GROUP_BYTES} bytes that a token has`);
+  return failure(
+    'IOException',
+    `The groups of ${user} take more than the ${MAX_TOKEN_GROUP_BYTES} bytes that a token has`,
+  );
 }

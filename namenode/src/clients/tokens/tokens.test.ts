@@ -70,6 +70,12 @@ test('a token works at every namenode and after a failover, and its password is 
   assert.ok(group.log.every(({ data }) => !Buffer.from(data).includes(Buffer.from(token.password))));
 });
 
+test('a renewer is shortened like a principal, unless it is the owner, whose name may be an address', () => {
+  const group = closedGroup();
+  const renewerOf = (renewer: string) => fieldsOf(issue(group, { user: 'ann@EXAMPLE.COM' }, { renewer })).renewer;
+  assert.deepEqual(['yarn@EXAMPLE.COM', 'ann@EXAMPLE.COM'].map(renewerOf), ['yarn', 'ann@EXAMPLE.COM']);
+});
+
 test('a namenode that is behind neither rejects a new token nor accepts a cancelled one', () => {
   const group = closedGroup();
   const old = issue(group);

@@ -55,7 +55,10 @@ function hasGroups({ groupsClaim }: ClaimRules, claims: Claims): boolean {
 }
 
 /** The name is never shortened or changed. So different names stay different users, and no address is `hdfs`. */
-function nameIn({ issuer, userClaim, userPattern, hasDefaultUserPattern }: ClaimRules, claims: Claims): string | Failure {
+function nameIn(
+  { issuer, userClaim, userPattern, hasDefaultUserPattern }: ClaimRules,
+  claims: Claims,
+): string | Failure {
   const user = claimOf(claims, userClaim);
   if (typeof user !== 'string' || user.length > MAX_USER_LENGTH) {
     return loginRefused(

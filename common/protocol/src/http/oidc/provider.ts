@@ -126,7 +126,9 @@ export class OidcProvider {
     } catch (error) {
       return loginRefused(describeProviderError(error));
     }
-    const token = await this.validate(provider, tokens.id_token as string, [provider.client.clientMetadata().client_id]);
+    const token = await this.validate(provider, tokens.id_token as string, [
+      provider.client.clientMetadata().client_id,
+    ]);
     return isFailure(token) ? token : this.userOf(provider, token, tokens.access_token);
   }
 

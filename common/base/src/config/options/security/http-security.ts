@@ -189,7 +189,8 @@ export const httpSecurityOptions = {
   }),
 };
 
-const { keystore, oidcIssuer, oidcClientId, oidcClientSecret, oidcDeviceClientSecret, oidcAudiences } = httpSecurityOptions;
+const { keystore, oidcIssuer, oidcClientId, oidcClientSecret, oidcDeviceClientSecret, oidcAudiences } =
+  httpSecurityOptions;
 
 /** Conditions that these settings must meet together. */
 export const httpSecurityRules: readonly ConfigRule[] = [
@@ -217,11 +218,12 @@ export const httpSecurityRules: readonly ConfigRule[] = [
     },
   },
   {
-    options: [oidcDeviceClientSecret],
+    // The message shows the values of these options, so the secrets are not among them.
+    options: [oidcClientId, httpSecurityOptions.oidcDeviceClientId],
     check: (config) => {
       const published = config.get(oidcDeviceClientSecret);
       return published !== undefined && published === config.get(oidcClientSecret)
-        ? 'this secret is public, so "rfs login" needs another client than the console'
+        ? `${oidcDeviceClientSecret.key} is public, so it must not be the secret of the console's client`
         : undefined;
     },
   },
