@@ -93,6 +93,14 @@ test('a user is not taken to have no groups when UserInfo does not tell them', a
   assert.match(await verify(idToken, 'of another client'), /without its access token/);
 });
 
+test('an access token is itself sent to UserInfo, whichever other one comes with it', async () => {
+  const { sign, verify, routes } = await mockProvider(ISSUER, GROUPS);
+  const jwt = await sign({ ...ANN, scope: 'openid' });
+  routes['/userinfo'] = (_form, headers) =>
+    Response.json({ sub: '1', groups: headers.get('authorization') === `Bearer ${jwt}` ? ['contractors'] : [] });
+  assert.equal(await verify(jwt, 'of another client'), 'ann contractors');
+});
+
 test('rfs login sends the access token for UserInfo with an ID token', async () => {
   const { sign, verify, routes, http, deviceFlow } = await mockProvider(ISSUER, GROUPS);
   const access_token = 'v2.opaque.token';

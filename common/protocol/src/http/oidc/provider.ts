@@ -86,7 +86,9 @@ export class OidcProvider {
     if (isFailure(provider)) return provider;
     const token = await this.validate(provider, jwt, this.settings.audiences);
     if (isFailure(token)) return token;
-    const found = await this.userOf(provider, token, accessToken);
+    // Only access tokens have scopes. Such a token must not borrow the claims that another client would get.
+    const isAccessToken = 'scope' in token.payload || 'scp' in token.payload;
+    const found = await this.userOf(provider, token, isAccessToken ? jwt : accessToken);
     if (isFailure(found)) return found;
     const { iat = OLDEST_S, exp } = token.payload;
     const revoked = await isRevoked(found.user, iat * 1000);
