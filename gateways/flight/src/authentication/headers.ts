@@ -46,10 +46,18 @@ export function credentialOf(headers: IncomingHttpHeaders): string | undefined {
   return authorizationHeaderCredentials(headers, 'bearer') ?? (basicOf(headers)?.password || undefined);
 }
 
-/** The header that a client gets when it logs in, and then sends with each request: its credential, or else its name. */
+/** gRPC's clients may refuse a response with more than 8 KiB of headers. */
+const MAX_RETURNED_CREDENTIAL_BYTES = 7500;
+
+/**
+ * The header that a client gets when it logs in, and then sends with each request: its credential, or else its name. A JWT
+ * with many groups is too long, and is replaced by the token that the namenode has issued for it.
+ */
 export function handshakeResponseHeader(headers: IncomingHttpHeaders, rules: CallerAuthSettings): string {
-  const { user } = callerOf(headers, rules);
-  return `Bearer ${rules.isSecure ? credentialOf(headers) : Buffer.from(user).toString('base64')}`;
+  const { user, token } = callerOf(headers, rules);
+  if (!rules.isSecure) return `Bearer ${Buffer.from(user).toString('base64')}`;
+  const credential = credentialOf(headers) ?? '';
+  return `Bearer ${credential.length > MAX_RETURNED_CREDENTIAL_BYTES ? token : credential}`;
 }
 
 export function headerValueOf(headers: IncomingHttpHeaders, name: string): string | undefined {
