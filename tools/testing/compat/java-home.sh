@@ -32,7 +32,7 @@ case $* in
   # Hadoop calls Subject.getSubject before 3.4.3.
   hadoop*' 2.'* | hadoop*' 3.'[0-3].* | hadoop*' 3.4.'[0-2] | 'hadoop presto') java_17 ;;
   # These bring such a Hadoop.
-  'spark 3.'* | 'hbase 2.'* | 'hive 4.0.'* | 'knox 2.'* | 'solr 8.'*) java_17 ;;
+  'spark 3.'* | 'hbase 2.'* | 'hive 4.0.'* | 'knox 2.'* | 'ranger 2.'* | 'solr 8.'*) java_17 ;;
   # YARN's threads must inherit the user from their creator. On later versions of Java, only Hadoop 3.5 ensures this.
   'yarn 3.4.'*) java_17 ;;
   # Flink 1 does not support later versions.

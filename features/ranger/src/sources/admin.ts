@@ -20,7 +20,15 @@ const DOWNLOADS: Record<DocumentKind, readonly [string, string, string, string]>
   tags: ['tags', 'download', 'lastKnownVersion', 'tagVersion'],
   users: ['xusers', 'download', 'lastKnownUserStoreVersion', 'userStoreVersion'],
 };
+/** The setting of a service in Ranger that lists who, besides administrators, may download each kind of document. */
+const PERMITTED_USERS: Record<DocumentKind, string> = {
+  policies: 'policy.download.auth.users',
+  roles: 'policy.download.auth.users',
+  tags: 'tag.download.auth.users',
+  users: 'userstore.download.auth.users',
+};
 const NOT_MODIFIED = 304;
+const FORBIDDEN = 403;
 
 /** Downloads documents from Ranger Admin, as RangerAdminRESTClient does. It never requests deltas. */
 export class RangerAdminPolicySource implements PolicySource {
@@ -75,7 +83,11 @@ export class RangerAdminPolicySource implements PolicySource {
     if (response.status !== 200) {
       await response.body?.cancel();
       if (response.status === NOT_MODIFIED && active !== undefined) return active.document;
-      throw new RangerDocumentError(`the response has status ${response.status}`);
+      const advice =
+        response.status === FORBIDDEN && logsIn
+          ? `. In Ranger, add the namenode's user to ${PERMITTED_USERS[kind]} of the service ${service}`
+          : '';
+      throw new RangerDocumentError(`the response has status ${response.status}${advice}`);
     }
     const document = JsonObjectReader.parse(await readBody(response), 'the response');
     if (kind === 'policies' && (document.text('serviceName') !== service || !document.has(field))) {

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 
-// main.js DIRECTORY [PORT]: a stand-in for Ranger Admin, which no package registry provides. It prints its port. It
+// main.js DIRECTORY [PORT]: a stand-in for Ranger Admin, which can also send wrong responses. It prints its port. It
 // serves the files policies.json, roles.json and tags.json as they are, whatever is in them. If there is a file
 // `status`, that is the status of every response. If there is a file `login` with USER:PASSWORD, only the paths with
 // `secure` work, and they ask for it.
