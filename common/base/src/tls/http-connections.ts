@@ -85,6 +85,11 @@ async function prepareConfiguredTrustStore(config: Config): Promise<void> {
   if (file !== undefined) await prepareTrustStore(file, trustStorePassword(config));
 }
 
+/** Throws ConfigError if the configured trust store cannot be used. It may block for tenths of a second. */
+export function checkTrustStore(config: Config): void {
+  openTrustStore(config);
+}
+
 function openTrustStore(config: Config): ReplaceableFiles<string[]> | undefined {
   const path = config.get(TRUSTSTORE);
   if (path === undefined) return undefined;

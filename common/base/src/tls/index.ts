@@ -13,8 +13,8 @@ export {
   measureCertificateExpiry,
   monitorCertificateExpiry,
 } from './expiry.js';
-export { HttpConnections, trustStorePassword } from './http-connections.js';
+export { checkTrustStore, HttpConnections, trustStorePassword } from './http-connections.js';
 export { findAuthority, isIssuedBy } from './issuers.js';
 export { encodeJksTrustStore } from './jks.js';
-export { passwordOf } from './passwords.js';
+export { passwordOf, providedPassword } from './passwords.js';
 export { trustAnchors, trustedCertificatesOf } from './trust-store.js';

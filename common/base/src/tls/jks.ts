@@ -5,6 +5,7 @@ import { ByteWriter } from '../bytes/index.js';
 import { loadForge, loadJks } from './keystore-packages.js';
 
 const MAGIC = 0xfeedfeed;
+const JCEKS_MAGIC = 0xcececece;
 const VERSION = 2;
 const TRUSTED_CERTIFICATE = 2;
 export const JKS_DATE_BYTES = 8;
@@ -15,6 +16,20 @@ const TRUST_STORE_PASSWORD = 'changeit';
 /** True when a file begins like JKS. */
 export function isJks(file: Buffer): boolean {
   return file.length >= 4 && file.readUInt32BE() === MAGIC;
+}
+
+/** True when a file begins like JCEKS. */
+export function isJceks(file: Buffer): boolean {
+  return file.length >= 4 && file.readUInt32BE() === JCEKS_MAGIC;
+}
+
+/** Like {@link certificatesInJks}. Without secret keys, JCEKS has the layout of JKS. */
+export function certificatesInJceks(file: Buffer, password: string): string[] {
+  if (password !== '' && !keystoreDigest(file.subarray(0, -SHA1_BYTES), password).equals(file.subarray(-SHA1_BYTES)))
+    throw new Error('it is damaged, or the password is wrong');
+  const asJks = Buffer.from(file);
+  asJks.writeUInt32BE(MAGIC);
+  return certificatesInJks(asJks, '');
 }
 
 /** A JKS file that trusts one certificate. Hadoop's clients cannot read PEM, and jks-js cannot write. */

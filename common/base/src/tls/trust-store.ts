@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import type { SecureContextOptions } from 'node:tls';
 import { Worker } from 'node:worker_threads';
 import { LruCache } from '../collections/index.js';
-import { certificatesInJks, isJks } from './jks.js';
+import { certificatesInJceks, certificatesInJks, isJceks, isJks } from './jks.js';
 import { forgePath, loadForge } from './keystore-packages.js';
 
 /** The DER tag with which a PKCS12 file begins. */
@@ -14,7 +14,7 @@ const decoded = new LruCache<string, string[] | Error>(4);
 const decoding = new Map<string, Promise<void>>();
 
 /**
- * The certificates in a trust store, as PEM. It may be PEM, JKS or PKCS12. Throws an Error that says what to do.
+ * The certificates in a trust store, as PEM. It may be PEM, JKS, JCEKS or PKCS12. Throws an Error that says what to do.
  * @param password decrypts PKCS12. The file is verified with it, unless it is empty
  */
 export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
@@ -22,6 +22,7 @@ export function trustedCertificatesOf(file: Buffer, password = ''): string[] {
   let found: string[];
   try {
     if (isJks(file)) found = certificatesInJks(file, password);
+    else if (isJceks(file)) found = certificatesInJceks(file, password);
     else found = file[0] === SEQUENCE ? certificatesInPkcs12(file, password) : certificatesInPem(String(file));
   } catch (error) {
     throw new Error(`the trust store cannot be read: ${(error as Error).message}. ${advice}`);

@@ -11,14 +11,18 @@ import {
 import type { Failure } from '@rfs/base/failure';
 import type { Logger } from '@rfs/base/log';
 import { connectTcp, connectTls } from '@rfs/base/network';
-import { passwordOf, trustAnchors, trustedCertificatesOf } from '@rfs/base/tls';
+import { passwordOf, providedPassword, trustAnchors, trustedCertificatesOf } from '@rfs/base/tls';
 import type { Entry } from 'ldapts';
 import { failure } from '../exceptions/index.js';
 import type { GroupLookup } from './group-lookup.js';
-import { type LdapEntry, LdapGroupSearch, type LdapSearch } from './ldap-search.js';
+import { checkConfiguredFilters, type LdapEntry, LdapGroupSearch, type LdapSearch } from './ldap-search.js';
 
 /** The longest delay of Node's timers. */
 const MAX_TIMEOUT_MS = 2 ** 31 - 1;
+
+const PROVIDERS = credentialProviderOptions.credentialProviders;
+/** Hadoop looks for it only in credential providers. */
+const TRUST_STORE_PASSWORD_ALIAS = `${options.ldapTrustStore.key}.password`;
 
 /** Reads the file that a setting names; undefined when it names none. Throws ConfigError. */
 function readFileOf<T>(config: Config, setting: Option<string | undefined>, read: (file: Buffer) => T): T | undefined {
@@ -36,8 +40,10 @@ const passwordIn = (file: Buffer): string => String(file).trim();
 function bindPassword(config: Config): string {
   const { ldapBindUser, ldapBindPassword, ldapBindPasswordFile } = options;
   if (!config.get(ldapBindUser)) return '';
+  const alias = config.get(options.ldapBindPasswordAlias);
   const password =
-    passwordOf(config, ldapBindPassword, credentialProviderOptions.credentialProviders) ??
+    (alias && providedPassword(config, alias, PROVIDERS)) ||
+    passwordOf(config, ldapBindPassword, PROVIDERS) ||
     readFileOf(config, ldapBindPasswordFile, passwordIn);
   if (password) return password;
   // Servers take a name without a password as an anonymous login (RFC 4513).
@@ -46,11 +52,14 @@ function bindPassword(config: Config): string {
 
 /** The file with the CAs of the LDAP servers. */
 export function ldapTrustStore(config: Config) {
-  const password = () => readFileOf(config, options.ldapTrustStorePasswordFile, passwordIn);
+  const password = () =>
+    providedPassword(config, TRUST_STORE_PASSWORD_ALIAS, PROVIDERS) ??
+    readFileOf(config, options.ldapTrustStorePasswordFile, passwordIn);
   return { path: config.get(options.ldapTrustStore), password };
 }
 
 function trustedAuthorities(config: Config): string[] | undefined {
+  if (config.get(options.ldapTrustStore) === undefined) return undefined;
   const password = ldapTrustStore(config).password();
   return readFileOf(config, options.ldapTrustStore, (file) => trustedCertificatesOf(file, password));
 }
@@ -79,7 +88,9 @@ async function request(config: Config, address: string, user: string): Promise<s
   });
   const search: LdapSearch = async (base, filter, attributes) => {
     if (!client.isConnected) throw new Error('the server has closed the connection');
-    return (await client.search(base, { filter, attributes, paged: { pageSize: 500 } })).searchEntries.map(entryOf);
+    const timeLimit = Math.ceil(config.get(options.ldapSearchTimeoutMs) / 1000);
+    const { searchEntries } = await client.search(base, { filter, attributes, timeLimit, paged: { pageSize: 500 } });
+    return searchEntries.map(entryOf);
   };
   try {
     await client.bind(config.get(options.ldapBindUser) ?? '', bindPassword(config));
@@ -89,8 +100,9 @@ async function request(config: Config, address: string, user: string): Promise<s
   }
 }
 
-/** The groups from LDAP servers (LdapGroupsMapping). Throws ConfigError if a file of the settings cannot be read. */
+/** The groups from LDAP servers (LdapGroupsMapping). Throws ConfigError if a filter or a file cannot be used. */
 export function createLdapGroupLookup(config: Config, logger: Logger): GroupLookup {
+  checkConfiguredFilters(config);
   bindPassword(config);
   trustedAuthorities(config);
   const urls = config.get(options.ldapUrls) ?? [];

@@ -106,6 +106,14 @@ test('an unusable credential file stops the start', () => {
   assert.throws(() => sourceWith('jceks://hdfs/cred.jceks'), /only a local JCEKS file/);
 });
 
+test('an unusable trust store stops the start', () => {
+  write('ranger-policymgr-ssl.xml', {
+    [`${SSL}.truststore`]: `${DATA}/truststore.p12`,
+    [`${SSL}.truststore.password`]: 'wrong',
+  });
+  assert.throws(() => policySourceOf(load(), { user: 'hdfs' }), /truststore\.p12.*Check its password/s);
+});
+
 test('a policy file with a repeated field is refused', async () => {
   const read = (text: string) => {
     writeFileSync(join(directory, 'policies.json'), text);

@@ -1,7 +1,7 @@
 import { hostname } from 'node:os';
 import { resolve } from 'node:path';
 import { type Config, ConfigError, httpsOptions, loadConfig, readConfigFile } from '@rfs/base/config';
-import { readHadoopCredential } from '@rfs/base/tls';
+import { checkTrustStore, readHadoopCredential } from '@rfs/base/tls';
 import { HttpClient } from '@rfs/client/http';
 import type { NamenodeEnv } from '@rfs/namenode/environment';
 import { unsupportedSettings } from '../plugin-keys.js';
@@ -12,7 +12,7 @@ import { pluginSettingsOf } from './plugin-settings.js';
 const TRUST_STORE = 'xasecure.policymgr.clientssl.truststore';
 const TRUST_STORE_ALIAS = 'sslTrustStore';
 
-/** The source of policies that the settings name, if any. It is not contacted yet. */
+/** The source of policies that the settings name, if any. It is not contacted yet. Throws ConfigError. */
 export function policySourceOf(
   config: Config,
   { user, credentials }: Pick<NamenodeEnv, 'user' | 'credentials'>,
@@ -22,7 +22,9 @@ export function policySourceOf(
   const [urls, service] = [config.get(options.rangerUrls), config.get(options.rangerService)];
   if (config.get(options.rangerAuthorizer) === undefined || !urls || !service) return undefined;
   const isTls = urls.some(({ protocol }) => protocol === 'https:');
-  const http = new HttpClient({ config: isTls ? trustOf(config) : config, user, credentials, scheme: 'https' });
+  const trust = isTls ? trustOf(config) : config;
+  if (isTls) checkTrustStore(trust);
+  const http = new HttpClient({ config: trust, user, credentials, scheme: 'https' });
   const name = config.get(options.rangerUser);
   const authorization = `Basic ${Buffer.from(`${name}:${config.get(options.rangerPassword) ?? ''}`).toString('base64')}`;
   return new RangerAdminPolicySource({

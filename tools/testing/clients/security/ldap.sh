@@ -30,6 +30,8 @@ user() { entry "uid=$1" 'objectClass: account' 'objectClass: posixAccount' "cn: 
   entry 'cn=analysts (EU)' 'objectClass: groupOfNames' "member: uid=alice,$base"
   entry cn=dev 'objectClass: groupOfNames' "member: uid=alice,$base" "member: cn=staff,$base"
   entry cn=staff 'objectClass: groupOfNames' "member: cn=dev,$base"
+  entry 'uid=dave' 'objectClass: account' 'description: sales (EU)' 'seeAlso: cn=Doe\, Jö,ou=elsewhere' "seeAlso: cn=dev,$base"
+  entry cn=sales 'objectClass: groupOfNames' "member: uid=dave,$base"
   entry cn=users 'objectClass: posixGroup' 'gidNumber: 500'
   entry cn=ops 'objectClass: posixGroup' 'gidNumber: 501' 'memberUid: bob'
 } | /usr/sbin/slapadd -f "$work/slapd.conf"
@@ -56,13 +58,29 @@ public class Reference {
 }
 END
 # reference USER SETTING...: what Hadoop finds itself
-reference() { hadoop "$work/Reference.java" "$@" "${common[@]}" "$ldap.url=ldap://localhost:$plain" | sorted; }
+reference() { JAVA_SETTINGS=-Dstdout.encoding=UTF-8 hadoop "$work/Reference.java" "$1" "${common[@]}" "$ldap.url=ldap://localhost:$plain" "${@:2}" | sorted; }
+# compare NAME USER GROUPS SETTING...
+compare() {
+  start_cluster 0 "${common[@]}" "$ldap.url=ldap://localhost:$plain" "${@:4}"
+  same "$("$rfs" groups "$2" | sed 's/^[^:]*: *//' | sorted)" "$(sorted <<< "$3")" "$1"
+  same "$(reference "$2" "${@:4}")" "$(sorted <<< "$3")" "Hadoop finds the same"
+  stop_cluster; rm -r "$CLUSTER" "$work/up.json"
+}
 
 posix=("$ldap.search.filter.group=(objectClass=posixGroup)" "$ldap.search.attr.member=memberUid" "$ldap.posix.attr.uid.name=uid")
-start_cluster 0 "${common[@]}" "${posix[@]}" "$ldap.url=ldap://localhost:$plain"
-same "$(groups_of bob)" "ops users" "POSIX groups"
-same "$(reference bob "${posix[@]}")" "ops users" "Hadoop finds the same"
-stop_cluster; rm -r "$CLUSTER" "$work/up.json"
+compare "POSIX groups" bob "ops users" "${posix[@]}"
+compare "filters with spaces, parentheses in a value and old escapes" dave sales \
+  "$ldap.search.filter.user=(& (description=sales (EU)) (description=*\(EU\)) (uid={0}) )" \
+  "$ldap.search.filter.group=(objectClass=groupOfNames) (! (cn=dev))"
+compare "a user's own list of groups, with escapes" dave "Doe, Jö dev" "$ldap.search.filter.user=uid={0}" "$ldap.search.attr.memberof=seeAlso"
+
+provider=localjceks://file$work/passwords.jceks
+hadoop org.apache.hadoop.security.alias.CredentialShell create reader -value sesame -provider "$provider" > /dev/null
+hadoop org.apache.hadoop.security.alias.CredentialShell create "$ldap.ssl.truststore.password" -value trusted -provider "$provider" > /dev/null
+keytool -importcert -noprompt -file "$work/cert.pem" -keystore "$work/trust.p12" -storepass trusted 2> /dev/null
+compare "passwords in a credential provider" bob "ops users" "${posix[@]}" "hadoop.security.credential.provider.path=$provider" \
+  "$ldap.bind.password.alias=reader" "$ldap.bind.password.file=/dev/null" "$ldap.ssl=true" "$ldap.ssl.truststore=$work/trust.p12" \
+  "$ldap.url=ldaps://localhost:$secure"
 
 nested=("$ldap.search.filter.group=(objectClass=groupOfNames)" "$ldap.search.group.hierarchy.levels=3")
 start_cluster 0 "${common[@]}" "${nested[@]}" "$ldap.url=ldaps://localhost:$unused,ldaps://localhost:$secure"

@@ -16,7 +16,7 @@ export const credentialProviderOptions = {
   credentialProviders: defineOptionalOption({
     key: KEY,
     type: listSetting(),
-    help: 'Credential files with the LDAP bind password, as jceks://file/PATH or localjceks://file/PATH.',
+    help: 'Credential files with the passwords for LDAP, as jceks://file/PATH or localjceks://file/PATH.',
   }),
   clearTextFallback: defineOption({
     key: 'hadoop.security.credential.clear-text-fallback',

@@ -58,6 +58,11 @@ export const ldapOptions = {
     type: stringSetting(),
     help: 'The password of the bind user.',
   }),
+  ldapBindPasswordAlias: defineOptionalOption({
+    key: `${PREFIX}.bind.password.alias`,
+    type: stringSetting(),
+    help: "The alias of the bind user's password in the credential providers.",
+  }),
   ldapBindPasswordFile: defineOptionalOption({
     key: `${PREFIX}.bind.password.file`,
     type: stringSetting(),
@@ -142,6 +147,12 @@ export const ldapOptions = {
     default: '60000',
     help: 'Timeout for a response from an LDAP server.',
   }),
+  ldapSearchTimeoutMs: defineOption({
+    key: `${PREFIX}.directory.search.timeout`,
+    type: integerSetting(0, 2 ** 31 - 1),
+    default: '10000',
+    help: 'The milliseconds that an LDAP server may spend on a search. 0 sets no limit.',
+  }),
   ldapAttempts: defineOption({
     key: `${PREFIX}.num.attempts`,
     type: integerSetting(1, 100),
@@ -152,7 +163,7 @@ export const ldapOptions = {
 
 const { groupMapping, ldapUrls, ldapBindUser, ldapBindPassword, ldapBindPasswordFile } = ldapOptions;
 /** If these were ignored, searches would be anonymous, and might find no groups. */
-const OTHER_LOGINS = ['bind.users', 'bind.password.alias', 'ssl.keystore'].map((name) => `${PREFIX}.${name}`);
+const OTHER_LOGINS = ['bind.users', 'ssl.keystore'].map((name) => `${PREFIX}.${name}`);
 
 /** The LDAP mapping needs a server and a login method that rfs supports. */
 export const ldapConfigRule: ConfigRule = {
