@@ -48,6 +48,7 @@ need zsh zsh
 if [ "$tier" != ci ]; then
   need debootstrap debootstrap
   need faketime faketime
+  need keyctl keyutils
   need mkfs.ext4 e2fsprogs
   need mkfs.xfs xfsprogs
   need nfs-cat libnfs-utils
@@ -62,6 +63,7 @@ if [ "$tier" != ci ]; then
   need rclone rclone
   need restic restic
   need /usr/sbin/slapd slapd
+  need unzip unzip
 fi
 
 [ ${#missing[@]} -gt 0 ] || exit 0

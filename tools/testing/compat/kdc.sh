@@ -2,6 +2,7 @@
 # kdc.sh DIR: starts Debian's KDC for the realm EXAMPLE.TEST on loopback, and adds its pid to DIR/pids.
 # DIR then has krb5.conf, kdc.conf, service.keytab (hdfs/localhost, dn/localhost, HTTP/localhost) and USER.keytab for hdfs, alice, bob and oozie.
 # TICKET_LIFETIME is the longest lifetime of tickets, such as 20s. KDC_ADDRESS is an address to listen on instead of loopback.
+# OLD_KEY_TYPES=true permits session keys of RC4 and triple DES.
 set -euo pipefail
 dir=$1; realm=EXAMPLE.TEST; address=${KDC_ADDRESS:-127.0.0.1}; PATH=$PATH:/usr/sbin
 
@@ -13,6 +14,8 @@ cat > "$KRB5_CONFIG" <<END
   dns_lookup_realm = false
   dns_canonicalize_hostname = false
   rdns = false
+  allow_rc4 = ${OLD_KEY_TYPES:-false}
+  allow_des3 = ${OLD_KEY_TYPES:-false}
   udp_preference_limit = 1
 [realms]
   $realm = {

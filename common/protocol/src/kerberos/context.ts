@@ -37,6 +37,8 @@ export interface GssRole {
   /** The prefix of error messages. */
   readonly what: string;
   readonly queue: GssStepQueue;
+  /** The only principal that the server may turn out to be. */
+  readonly service?: string | undefined;
   step(handle: GssOutParameter<GssHandle | null>, input: GssBuffer, output: GssBuffer): Promise<GssStatus>;
   release(): void;
 }
@@ -142,6 +144,9 @@ export class NativeGssContext implements GssContext {
     const isKerberos = [KERBEROS_MECHANISM_OID, WINDOWS_MECHANISM].includes(gss.oidAt(mechanism[0]));
     if (!isKerberos || (flags[0] & ANONYMOUS_FLAG) !== 0) {
       return kerberosFailure(role.what, 'the other side is anonymous or does not use Kerberos');
+    }
+    if (role.service !== undefined && names.service !== role.service) {
+      return kerberosFailure(role.what, `wrong principal: the ticket is for ${names.service}`);
     }
     this.client = names.client;
     this.service = names.service;

@@ -1,5 +1,7 @@
 import { failure, type HdfsFailure } from '../exceptions/index.js';
 
+const KEY_VERSION = /key version|kvno|service key not available/i;
+
 /** Advice for common errors, matched by the message of MIT's library. */
 const ADVICE: readonly (readonly [RegExp, string])[] = [
   [
@@ -7,7 +9,7 @@ const ADVICE: readonly (readonly [RegExp, string])[] = [
     'The clocks of the client, the server and the KDC must differ by less than 5 minutes: run NTP on all of them',
   ],
   [
-    /key version|kvno|service key not available/i,
+    KEY_VERSION,
     "The ticket and the server's keytab have different versions of the key: compare `kvno PRINCIPAL` with " +
       '`klist -k KEYTAB`, then export the keytab again or get a new ticket',
   ],
@@ -34,6 +36,9 @@ export function kerberosFailure(what: string, cause: string): HdfsFailure {
   const advice = ADVICE.find(([pattern]) => pattern.test(cause))?.[1];
   return failure('SaslException', `${what}: ${cause}${advice === undefined ? '' : `. ${advice}`}`);
 }
+
+/** Whether a server has refused a ticket because its keytab has no key of the ticket's version. */
+export const lacksKeyVersion = (cause: string): boolean => KEY_VERSION.test(cause);
 
 /**
  * Whether a request for a service ticket has failed because the KDC no longer accepts the ticket-granting ticket. It

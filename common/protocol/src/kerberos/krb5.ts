@@ -7,6 +7,7 @@ const FUNCTIONS = {
   free_default_realm: ['void', 'void *'],
   get_host_realm: ['int', 'const char *, _Out_ void **'],
   free_host_realm: ['int', 'void *'],
+  get_profile: ['int', '_Out_ void **'],
   parse_name: ['int', 'const char *, _Out_ void **'],
   free_principal: ['void', 'void *'],
   cc_default: ['int', '_Out_ void **'],
@@ -16,6 +17,7 @@ const FUNCTIONS = {
   cc_close: ['int', 'void *'],
 };
 type FunctionName = keyof typeof FUNCTIONS;
+type FunctionWithoutContext = 'init_context' | 'free_context' | 'get_string' | 'release_string' | 'release_profile';
 
 /** Calls in one krb5_context. */
 interface Scope {
@@ -31,7 +33,7 @@ const OTHER_FIELDS_BYTES = 256;
 /** The calls of MIT's Kerberos library for which GSSAPI has no equivalent. None of them contacts the KDC. */
 export class Krb5 {
   private readonly koffi: Koffi;
-  private readonly functions: Record<FunctionName | 'init_context' | 'free_context', ReturnType<Library['func']>>;
+  private readonly functions: Record<FunctionName | FunctionWithoutContext, ReturnType<Library['func']>>;
 
   constructor(koffi: Koffi, library: Library) {
     this.koffi = koffi;
@@ -45,6 +47,11 @@ export class Krb5 {
       ...Object.fromEntries(declared),
       init_context: library.func('int krb5_init_context(_Out_ void **)'),
       free_context: library.func('void krb5_free_context(void *)'),
+      get_string: library.func(
+        'long profile_get_string(void *, const char *, const char *, void *, void *, _Out_ void **)',
+      ),
+      release_string: library.func('void profile_release_string(void *)'),
+      release_profile: library.func('void profile_release(void *)'),
     };
   }
 
@@ -53,6 +60,20 @@ export class Krb5 {
     return this.inScope(undefined, ({ open }) => {
       const realm = open('get_default_realm', 'free_default_realm');
       return realm ? (this.koffi.decode(realm, 'char', -1) as string) : undefined;
+    });
+  }
+
+  /** A value in `[libdefaults]` of krb5.conf; undefined if there is none. */
+  libraryDefault(name: string): string | undefined {
+    const { functions, koffi } = this;
+    return this.inScope(undefined, ({ call }) => {
+      const [profile, value] = [[null], [null]];
+      if (!call('get_profile', profile)) return undefined;
+      functions.get_string(profile[0], 'libdefaults', name, null, null, value);
+      const text = value[0] ? (koffi.decode(value[0], 'char', -1) as string) : undefined;
+      functions.release_string(value[0]);
+      functions.release_profile(profile[0]);
+      return text;
     });
   }
 

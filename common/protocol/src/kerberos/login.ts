@@ -2,8 +2,9 @@ import { threadId } from 'node:worker_threads';
 import { StartRefused } from '@rfs/base/failure';
 import type { HdfsFailure } from '../exceptions/index.js';
 import { type GssContext, type GssRole, GssStepQueue, KERBEROS_MECHANISM_OID, NativeGssContext } from './context.js';
-import { isTicketGrantingTicketRefused, kerberosFailure } from './errors.js';
-import { GSS_S_COMPLETE, Gssapi, type GssHandle, type GssOutParameter, toGssBuffer } from './gssapi.js';
+import { isTicketGrantingTicketRefused, kerberosFailure, lacksKeyVersion } from './errors.js';
+import { emptyGssBuffer, GSS_S_COMPLETE, Gssapi, type GssHandle, type GssOutParameter, toGssBuffer } from './gssapi.js';
+import { checkReplayCache } from './replay-cache.js';
 
 /** Kerberos itself, for SASL, or inside SPNEGO (RFC 4178), for HTTP. */
 export type GssMechanism = keyof typeof MECHANISMS;
@@ -50,19 +51,34 @@ function storeOf(entries: Readonly<Record<string, string>>) {
 
 /**
  * The keys of `principal` in a keytab. The file is read for each client, so new keys need no restart.
- * Throws StartRefused if it has none.
+ * Throws StartRefused if it has none, or if accepted tickets cannot be recorded.
  */
 export function acceptorFromKeytab(principal: string, keytab: string): KerberosAcceptor {
   const gss = Gssapi.load();
-  const credential = keysOf(gss, principal, keytab);
+  const [ownKeys, allKeys] = [keysOf(gss, principal, keytab), keysOf(gss, '*', keytab)];
+  checkReplayCache(gss.krb5.libraryDefault('default_rcache_name'));
+  const stepWith =
+    (keys: GssHandle): GssRole['step'] =>
+    (handle, input, output) =>
+      gss.callAsync('accept_sec_context', handle, keys, input, null, null, null, output, null, null, null);
+  // Java also tries a key of another version, and keytabs for Active Directory often depend on that. MIT's library does so
+  // only without a principal.
+  const step: GssRole['step'] = async (handle, input, output) => {
+    const status = await stepWith(ownKeys)(handle, input, output);
+    if (status.major === GSS_S_COMPLETE || !lacksKeyVersion(gss.describeStatus(status))) return status;
+    gss.take(output);
+    Object.assign(output, emptyGssBuffer());
+    return stepWith(allKeys)(handle, input, output);
+  };
+  const service = principal === '*' ? undefined : withRealm(principal);
   return {
     principal,
     accept: () =>
       new NativeGssContext(gss, {
         what: 'GSS initiate failed',
         queue: serverSteps,
-        step: (handle, input, output) =>
-          gss.callAsync('accept_sec_context', handle, credential, input, null, null, null, output, null, null, null),
+        service,
+        step,
         release: () => undefined,
       }),
   };
@@ -97,6 +113,11 @@ export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
 export function defaultRealm(): string | undefined {
   knownRealm ??= Gssapi.load().krb5.defaultRealm();
   return knownRealm;
+}
+
+/** Completes a principal with the default realm. */
+export function withRealm(principal: string): string {
+  return principal.includes('@') ? principal : `${principal}@${defaultRealm() ?? ''}`;
 }
 
 /** The principal of a web server, in the realm that `[domain_realm]` gives its host (KerberosUtil.getServicePrincipal). */

@@ -2,7 +2,7 @@ import { type Config, kerberosOptions as options } from '@rfs/base/config';
 import { StartRefused } from '@rfs/base/failure';
 import { reverseLookup } from '@rfs/base/network';
 import { failure, type HdfsFailure } from '../exceptions/index.js';
-import { defaultRealm } from './login.js';
+import { withRealm } from './login.js';
 import { substitutePrincipalHost } from './names.js';
 
 export type DaemonKind = 'namenode' | 'datanode';
@@ -78,10 +78,6 @@ export async function checkServerPrincipal(
   }
   const text = `Server has invalid Kerberos principal: ${advertised}, expecting: ${expected.join(' or ')}`;
   return failure('IllegalArgumentException', text);
-}
-
-function withRealm(principal: string): string {
-  return principal.includes('@') ? principal : `${principal}@${defaultRealm() ?? ''}`;
 }
 
 /** GlobPattern: `*`, `?`, `[ab]` and `{a,b}`. */

@@ -6,6 +6,7 @@ import {
   usesPortBasedSaslResolver,
 } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
+import { isFailure, StartRefused } from '@rfs/base/failure';
 import type { Lifecycle } from '@rfs/base/lifecycle';
 import type { Logger } from '@rfs/base/log';
 import { watchClusterCertificate } from '@rfs/base/tls';
@@ -32,6 +33,9 @@ export function logInDaemon(
   lifecycle: Lifecycle,
 ): DaemonLogin {
   const credentials = Credentials.ofDaemon(config, kind, host, watchClusterCertificate(config, env, lifecycle));
+  // As in Hadoop, the daemon's own principal must have a user name. Without a default realm, DEFAULT accepts nobody.
+  const name = usesKerberos(config) ? authToLocalFrom(config)(daemonKeytab(config, kind, host).principal) : undefined;
+  if (isFailure(name)) throw new StartRefused(`${name.message}, or correct default_realm in krb5.conf`);
   return { user: credentials.user ?? env.user, credentials };
 }
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # The binding to the system's GSSAPI library, against a real KDC.
 . "$(dirname "$0")/../lib.sh"
-need krb5kdc kadmin.local kinit
+need krb5kdc kadmin.local kinit ktutil
 cleanup() { xargs -r kill < "$work/pids"; }
 
 "$compat/kdc.sh" "$work"

@@ -77,6 +77,22 @@ assert.throws(() => loginFromKeytab(SERVICE, `${directory}/missing`), /Cannot re
 
 const kadmin = (query: string) => execFileSync('kadmin.local', ['-q', query], { stdio: 'pipe' });
 
+// As in Java, the right key works under another version. It does not under another name.
+const guessed = 'guessed/localhost@EXAMPLE.TEST';
+kadmin(`addprinc -pw sesame -e aes256-cts ${guessed}`);
+function acceptorWith(name: string, passwords: Record<string, string>): GssContext {
+  const entries = Object.entries(passwords).map(
+    ([principal, password]) =>
+      `addent -password -p ${principal} -k 7 -e aes256-cts -s EXAMPLE.TESTguessedlocalhost\n${password}\n`,
+  );
+  execFileSync('ktutil', { input: `${entries.join('')}wkt ${directory}/${name}\n`, stdio: 'pipe' });
+  return acceptorFromKeytab(guessed, `${directory}/${name}`).accept();
+}
+for (const mechanism of ['kerberos', 'spnego'] as const)
+  await establish(bob.initiate(guessed, mechanism), acceptorWith(mechanism, { [guessed]: 'sesame' }));
+const misnamed = acceptorWith('misnamed', { [guessed]: 'other', [web]: 'sesame' });
+refused(await misnamed.step(await firstToken(bob, guessed)), /the ticket is for HTTP/);
+
 // A service gets a new key, and its keytab loses the old one.
 for (const login of [alice, bob]) {
   await firstToken(login, SERVICE);

@@ -186,6 +186,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     reason: 'nonces, keys and ciphers, which take and return whole messages',
   },
   { path: 'common/protocol/src/tokens/block-keys.ts', kinds: ['chance'], reason: 'signs tokens, and draws nonces' },
+  {
+    path: 'common/protocol/src/kerberos/replay-cache.ts',
+    kinds: ['fs', 'environment'],
+    reason: "checks the library's directory",
+  },
   { path: 'common/protocol/src/users/ldap-groups.ts', kinds: ['fs'], reason: 'reads passwords and the trust store' },
   { path: 'common/client/src/local-cluster/', kinds: ['process'], reason: 'starts rfs up for tests' },
   { path: 'common/client/src/kms/cipher.ts', kinds: ['chance'], reason: 'the cipher of encrypted files' },
@@ -430,6 +435,11 @@ export const BANNED_CALL_EXEMPTIONS: readonly {
     path: 'tools/testing/src/kerberos/main.ts',
     kinds: ['environment', 'fs', 'process'],
     reason: 'a program that changes the keys of a KDC',
+  },
+  {
+    path: 'tools/testing/src/trust/main.ts',
+    kinds: ['environment', 'fs', 'process', 'net'],
+    reason: 'compares with a Java program',
   },
   { path: 'tools/testing/src/histories/main.ts', kinds: ['fs', 'environment'], reason: 'checks recorded histories' },
   { path: 'tools/testing/src/main.ts', kinds: ['environment'], reason: 'a program of its own' },
