@@ -130,7 +130,7 @@ shortCircuit:
 cache:
   size: ""
 
-# Require authentication and encrypt all connections, without Kerberos (docs/secure/authentication.md). Users get tokens:
+# Require authentication and encrypt all connections (docs/secure/authentication.md). Without Kerberos, users get tokens:
 #   kubectl exec RELEASE-namenode-0 -- rfs token create alice --out /tmp/alice.token
 # Prometheus can then read /metrics only with the setting rfs.http.metrics.anonymous: "true".
 secure:

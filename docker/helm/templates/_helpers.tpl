@@ -8,10 +8,15 @@
 
 {{- define "rfs.scheme" -}}{{ ternary "https" "http" .Values.secure.enabled }}{{- end }}
 
+{{/* How the daemons authenticate their clients: simple, token or kerberos. */}}
+{{- define "rfs.authentication" -}}
+{{- $configured := get .Values.settings "hadoop.security.authentication" | default "simple" | lower }}
+{{- ternary "token" $configured (and .Values.secure.enabled (eq $configured "simple")) }}
+{{- end }}
+
 {{/* "true" if the daemons trust the user name that a client sends, and otherwise empty. */}}
 {{- define "rfs.isInsecure" -}}
-{{- $authentication := get .Values.settings "hadoop.security.authentication" | default "simple" | lower }}
-{{- if and (not .Values.secure.enabled) (eq $authentication "simple") }}true{{ end }}
+{{- if eq (include "rfs.authentication" .) "simple" }}true{{ end }}
 {{- end }}
 
 {{/* The names under which clients reach the HTTP ports, joined by commas. Daemons add the DNS domain of the cluster. */}}
@@ -82,7 +87,7 @@ securityContext: {{ toJson $values.securityContext }}
 {{- define "rfs.env" -}}
 - { name: HADOOP_CONF_DIR, value: /conf }
 {{- if (index . 0).Values.secure.enabled }}
-- { name: RFS_AUTHENTICATION, value: token }
+- { name: RFS_AUTHENTICATION, value: {{ include "rfs.authentication" (index . 0) }} }
 - { name: RFS_TLS_DIRECTORY, value: /tls }
 {{- end }}
 {{- range (include "rfs.values" . | fromJson).extraEnv }}
@@ -117,7 +122,7 @@ securityContext: {{ toJson $values.securityContext }}
 
 {{/* A pod is ready when it serves clients. In a secure cluster /metrics needs a login, so the other probes only connect. */}}
 {{- define "rfs.probes" -}}
-{{- $alive := ternary "tcpSocket: { port: http }" "httpGet: { path: /metrics, port: http }" .Values.secure.enabled }}
+{{- $alive := ternary "httpGet: { path: /metrics, port: http }" "tcpSocket: { port: http }" (eq (include "rfs.authentication" .) "simple") }}
 readinessProbe: { httpGet: { path: /health, port: http, scheme: {{ include "rfs.scheme" . | upper }} }, periodSeconds: 5, timeoutSeconds: 5 }
 livenessProbe: { {{ $alive }}, periodSeconds: 10, timeoutSeconds: 5, failureThreshold: 12, terminationGracePeriodSeconds: 30 }
 # A namenode may have to replay a long journal, and a datanode to scan its volume.

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# day_two.sh open|secure [STEP...]: installs the Helm chart in a real Kubernetes (kubernetes.sh), and takes it through the steps below,
+# day_two.sh open|secure|kerberos [STEP...]: installs the Helm chart in a real Kubernetes (kubernetes.sh), and takes it through the steps below,
 # or only the given ones. Spark and an hflush writer run in a pod all the time, and no byte that they saw acknowledged may be lost.
 # KUBERNETES_DIR=DIR uses a running cluster that has the image.
 bed=$(dirname "${BASH_SOURCE[0]}")/kubernetes.sh
@@ -21,6 +21,7 @@ k() { kubectl -n "$namespace" "$@"; }
 h() { helm -n "$namespace" "$@"; }
 admin() { k exec -i rfs-namenode-0 -- rfs "$@" < /dev/null; }
 cleanup() {
+  [ ! -e "$work/kdc/pids" ] || xargs -r kill < "$work/kdc/pids"
   [ -z "${KEEP:-}" ] || return 0
   if [ -z "${KUBERNETES_DIR:-}" ]; then "$bed" down "$cluster"; else h uninstall rfs; kubectl delete namespace "$namespace" --wait=false; fi
 } > /dev/null 2>&1
@@ -112,6 +113,45 @@ check_acknowledged() {
     grep -F "$path" "$work/reported" > /dev/null || wrong "$1: $path is lost, and was not reported: $text"
   done < <(grep '^lost ' "$work/checked")
   ok "$1: $(grep -c '^intact ' "$work/checked") files and tables are intact, and $(grep -c '^lost ' "$work/checked") reported ones are lost"
+}
+
+# Starts a KDC beside the nodes, and prints the values of the guide for it.
+kerberos_values() {
+  local kdc=$work/kdc name
+  mkdir "$kdc"
+  KDC_ADDRESS=10.200.0.1 "$bed" outside "$cluster" "$compat/kdc.sh" "$kdc"
+  for name in nn/rfs dn/rfs; do
+    printf '%s\n' "addprinc -randkey $name" "ktadd -k $kdc/service.keytab $name" |
+      KRB5_CONFIG=$kdc/krb5.conf KRB5_KDC_PROFILE=$kdc/kdc.conf kadmin.local >> "$kdc/kdc.log" 2>&1
+  done
+  k create secret generic kerberos --from-file="$kdc"/{krb5.conf,service.keytab} > /dev/null
+  k create secret generic alice --from-file="$kdc"/{krb5.conf,alice.keytab} > /dev/null
+  code_of docs/start/kubernetes.md yaml Kerberos | sed s/EXAMPLE.COM/EXAMPLE.TEST/
+}
+
+# A pod with only the clients' ConfigMap and a user's keytab.
+check_kerberos() {
+  admin fs -mkdir -p /user/alice
+  admin fs -chown alice /user/alice
+  k apply -f - > /dev/null << END
+apiVersion: v1
+kind: Pod
+metadata: { name: alice }
+spec:
+  terminationGracePeriodSeconds: 1
+  containers:
+    - name: alice
+      image: $image
+      command: [sleep, infinity]
+      env: [{ name: HADOOP_CONF_DIR, value: /conf }, { name: KRB5_CONFIG, value: /alice/krb5.conf }]
+      volumeMounts: [{ name: conf, mountPath: /conf }, { name: alice, mountPath: /alice }]
+  volumes: [{ name: conf, configMap: { name: rfs } }, { name: alice, secret: { secretName: alice } }]
+END
+  k wait --for condition=Ready pod/alice --timeout 5m > /dev/null
+  local with_keytab=(k exec alice -- env KRB5_CLIENT_KTNAME=/alice/alice.keytab)
+  refused "a client without a ticket is refused" 'Kerberos ticket' k exec alice -- rfs fs -ls /
+  same "$("${with_keytab[@]}" sh -c 'echo text | rfs fs -put - file && rfs fs -cat /user/alice/file')" text "a user with a ticket writes and reads"
+  refused "the user is no superuser" 'Permission denied: user=alice' "${with_keytab[@]}" rfs fs -mkdir /top
 }
 
 upgrade() {
@@ -224,9 +264,11 @@ reinstall() {
 
 touch "$work/reported"
 kubectl create namespace "$namespace" > /dev/null
-install --set "secure.enabled=$([ "$mode" = secure ] && echo true || echo false)"
+if [ "$mode" = kerberos ]; then kerberos_values; else echo "secure: { enabled: $([ "$mode" = secure ] && echo true || echo false) }"; fi > "$work/values.yaml"
+install --values "$work/values.yaml"
 h test rfs --logs > "$work/test" 2>&1 || wrong "helm test: $(tail -n 30 "$work/test")"
 ok "the chart installs, and helm test passes"
+[ "$mode" != kerberos ] || check_kerberos
 admin dfsadmin -safemode enter > /dev/null
 sleep 20
 settled || wrong "safe mode makes pods unready"
