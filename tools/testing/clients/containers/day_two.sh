@@ -70,11 +70,12 @@ start_clients() {
   # The links of Debian's JDK include some that lead nowhere.
   cp -rL "$(dirname "$(dirname "$(realpath "$(command -v javac)")")")"/{bin,lib,conf} "$work/client" 2> /dev/null || true
   javac -proc:none -cp "$jars/*" -d "$work/client" "$here/Clients.java"
+  [ "$mode" != kerberos ] || cp "$work/kdc/krb5.conf" "$work/client"
   cat > "$work/client/run" << END
 #!/bin/sh
 [ ! -s /token/token ] || export HADOOP_TOKEN_FILE_LOCATION=/token/token
 exec /client/bin/java -XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx600m --add-opens=java.base/sun.nio.ch=ALL-UNNAMED \
-  --add-opens=java.base/java.nio=ALL-UNNAMED -cp '/client:/conf:/jars/*' Clients "\$1"
+  --add-opens=java.base/java.nio=ALL-UNNAMED -Djava.security.krb5.conf=/client/krb5.conf -cp '/client:/conf:/jars/*' Clients "\$1"
 END
   chmod -R a+rX "$work/client" && chmod a+x "$work/client/run"
   k exec rfs-namenode-0 -- sh -c 'rfs fs -mkdir /work && rfs fs -chmod 777 /work'
