@@ -83,9 +83,15 @@ export class FileLocks {
     }
   }
 
-  /** Removes the locks that a close ends. */
-  remove(isEnded: (lock: RangeLock) => boolean): Promise<void> {
-    return this.serial.run(() => this.update(this.held.filter((lock) => !isEnded(lock))));
+  /**
+   * Removes the locks that a close ends.
+   * @param closing if there are any, they end after it, and later requests wait for that
+   */
+  remove(isEnded: (lock: RangeLock) => boolean, closing?: Promise<void>): Promise<void> {
+    return this.serial.run(async () => {
+      if (this.held.some(isEnded)) await Promise.allSettled([closing]);
+      await this.update(this.held.filter((lock) => !isEnded(lock)));
+    });
   }
 
   private async update(held: readonly RangeLock[]): Promise<void> {

@@ -134,11 +134,12 @@ export function contentOperations(context: MountContext) {
       }
     },
 
-    release(request) {
+    /** close(2) does not wait for this request, so a lock that is requested meanwhile must not find the old one. */
+    async release(request) {
       const { file, handle } = descriptors.remove(request.handle);
-      return context
-        .release(file, handle)
-        .finally(() => context.locks.get(file)?.remove((lock) => lock.handle === request.handle));
+      const closing = context.release(file, handle);
+      const unlocking = context.locks.get(file)?.remove((lock) => lock.handle === request.handle, closing);
+      await Promise.all([closing, unlocking]).finally(() => unlocking);
     },
   } satisfies Partial<FuseFileSystem>;
 }

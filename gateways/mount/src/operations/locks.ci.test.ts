@@ -44,3 +44,12 @@ test('a user who cannot create the lock file gets read locks, but no write lock'
   await files.setlk({ ...file, ...WRITE_LOCK, type: 'read', isFlock: true });
   await assertFailsWithErrno('ENOLCK', files.setlk({ ...file, ...WRITE_LOCK, isFlock: true }));
 });
+
+test('a lock is granted while the descriptor of the previous holder is still being released', async () => {
+  const { files, open } = await mount('/released');
+  await put('/released/f', 'data');
+  const [first, second] = [(await open('f', O_RDWR)).file, (await open('f', O_RDWR)).file];
+  await files.setlk({ ...first, ...WRITE_LOCK, isFlock: true });
+  await Promise.all([files.release(first), files.setlk({ ...second, ...WRITE_LOCK, isFlock: true, owner: 2n })]);
+  assert.equal((await files.getlk({ ...second, ...WRITE_LOCK, isFlock: true }))?.type, 'write');
+});
