@@ -31,6 +31,15 @@ export async function isThreadKilled(threadId: number, clock: Clock): Promise<bo
   return (await inspectThread(threadId, clock, isKilled)) === true;
 }
 
+/** The bit of SIGKILL in a signal mask. Linux makes it pending for all threads of a program that any signal kills. */
+const KILL_BIT = 0x100n;
+
+/** True if a signal will kill a thread as soon as its system call ends. False when that is not known. */
+export async function hasFatalSignal(threadId: number, clock: Clock): Promise<boolean> {
+  const status = await inspectThread(threadId, clock, () => readFile(`/proc/${threadId}/status`, 'latin1'));
+  return (BigInt(`0x${/^SigPnd:\s*(\w+)/m.exec(status ?? '')?.[1] ?? 0}`) & KILL_BIT) !== 0n;
+}
+
 /** An open file as /proc shows it. */
 export interface ProcFileIdentity {
   readonly inodeNumber: number;

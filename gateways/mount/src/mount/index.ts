@@ -7,6 +7,7 @@ import {
   type ErrorMapper,
   FuseDevice,
   FuseSession,
+  MAX_FUSE_DATA_BYTES,
   mountDeviceNumberAt,
 } from '../fuse/index.js';
 import {
@@ -64,7 +65,9 @@ export async function startMount(options: MountOptions): Promise<Mount> {
 function kernelOptions({ source, isReadOnly, allowsOthers }: MountOptions): string[] {
   // All users share the kernel's caches, so the kernel must check permissions itself.
   const sharing = allowsOthers ? ['allow_other', 'default_permissions'] : [];
-  return [`fsname=${source.replace(/[\\,]/g, '\\$&')}`, 'subtype=rfs', isReadOnly ? 'ro' : 'rw', ...sharing];
+  // INIT limits a request in pages, which can have 64 KiB. That would let a direct read overrun its buffer.
+  const common = ['subtype=rfs', `max_read=${MAX_FUSE_DATA_BYTES}`];
+  return [`fsname=${source.replace(/[\\,]/g, '\\$&')}`, ...common, isReadOnly ? 'ro' : 'rw', ...sharing];
 }
 
 /** A program gets only an errno, so the reason goes to the log. A bug fails only the one system call. */

@@ -39,7 +39,7 @@ export function lockOperations(context: MountContext) {
       await locks.set(request, target, interruption.signal).finally(() => waiting.delete(request.requestId));
     },
 
-    /** A program has got a signal. All other requests end by themselves. */
+    /** A program has got a signal. */
     async interrupt({ interruptedId }) {
       waiting.get(interruptedId)?.abort();
     },
