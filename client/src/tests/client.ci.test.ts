@@ -43,7 +43,7 @@ test('cp succeeds under a space quota that has room for only two open files', as
   for (let at = 0; at < 8; at++) await fs.writeFile(`/quota/source/${at}`, `${at}`);
   const { blockSize, replication } = await fs.stat('/quota/source/0');
   const quota = `${2.5 * blockSize * replication}`;
-  assert.equal((await runRfs(['dfsadmin', '-setSpaceQuota', quota, '/quota'], env)).code, 0);
+  assert.equal((await runRfs(['dfsadmin', '-setSpaceQuota', quota, '/quota'], env as Record<string, string>)).code, 0);
   await fs.cp('/quota/source', '/quota/copy', { recursive: true });
   for (let at = 0; at < 8; at++) assert.equal(await fs.readFile(`/quota/copy/${at}`, 'utf8'), `${at}`);
 });
