@@ -100,13 +100,13 @@ class Listener {
     try {
       await exchange.send(await this.respond(served));
     } catch (error) {
-      const { status, code, message } = toS3Error(error);
+      const { status, code, message, details } = toS3Error(error);
       // Omits the query string, which may contain a signature.
       const Resource = incoming.url?.split('?')[0];
       this.errors.of(code).count++;
       if (code === 'InternalError')
         log.error('S3 request failed', { id, operation: served.operation, path: Resource, error });
-      const xml = xmlDocument('Error', { Code: code, Message: message, Resource, RequestId: id });
+      const xml = xmlDocument('Error', { Code: code, Message: message, ...details, Resource, RequestId: id });
       await exchange.send({ status, xml }).catch(() => response.destroy());
     }
     served.release?.();

@@ -530,6 +530,16 @@ test('a listing reads no partition, and one of uploads only those with an upload
   assert.deepEqual(await readBy({ prefix: 't/', delimiter: '/' }), [[], ['/lake/t']]);
 });
 
+test('a range outside an object is refused with the size of the object', async () => {
+  await s3.ok('PUT', '/ranges');
+  await s3.ok('PUT', '/ranges/empty');
+  const { outcome, headers, all } = await s3.ask('GET', '/ranges/empty', { headers: { range: 'bytes=0-8388607' } });
+  assert.deepEqual(
+    [outcome, headers['content-type'], all('RangeRequested'), all('ActualObjectSize')],
+    ['InvalidRange', 'application/xml', ['bytes=0-8388607'], ['0']],
+  );
+});
+
 test('user metadata outside ASCII is returned as in the example of AWS', async () => {
   await s3.ok('PUT', '/encoded');
   await s3.ok('PUT', '/encoded/f', { query: { 'x-amz-meta-a': 'ÄMÄZÕÑ S3', 'x-amz-meta-b': 'plain' }, expiresIn: 60 });

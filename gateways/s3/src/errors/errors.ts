@@ -61,11 +61,14 @@ export type ErrorCode = keyof typeof STATUS;
 export class S3Error extends Error {
   readonly code: ErrorCode;
   readonly status: number;
+  /** More elements of the error document, by name. */
+  readonly details: Readonly<Record<string, string | number>>;
 
-  constructor(code: ErrorCode, message: string) {
+  constructor(code: ErrorCode, message: string, details: S3Error['details'] = {}) {
     super(message);
     this.code = code;
     this.status = STATUS[code];
+    this.details = details;
   }
 }
 

@@ -186,7 +186,10 @@ function rangeOf({ headers }: S3Request, { lengthBytes, etag, entry }: S3Object)
   const end = first === '' || last === '' ? lengthBytes : Math.min(Number(last) + 1, lengthBytes);
   // RFC 9110, 14.1.1: the last bytes of an empty object are no error.
   if (lengthBytes === 0 && first === '' && Number(last) > 0) return undefined;
-  if (offset >= end)
-    throw new S3Error('InvalidRange', `The range is outside the object, which has ${lengthBytes} bytes.`);
-  return { offset, lengthBytes: end - offset };
+  if (offset < end) return { offset, lengthBytes: end - offset };
+  // AWS's CRT client begins with a range, and recognizes an empty object by ActualObjectSize.
+  throw new S3Error('InvalidRange', `The range is outside the object, which has ${lengthBytes} bytes.`, {
+    RangeRequested: `bytes=${first}-${last}`,
+    ActualObjectSize: lengthBytes,
+  });
 }
