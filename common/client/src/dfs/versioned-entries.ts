@@ -6,6 +6,7 @@ import {
   AclEntryProto_FsActionProto,
   type RfsEntryPageProto,
   type RfsEntryProto,
+  type RfsEntryQueryProto,
   type RfsKeyRangeProto,
   type RfsPlannedWriteProto,
   type XAttrProto,
@@ -41,10 +42,14 @@ export class DfsVersionedEntries {
   /**
    * The entry at `path`, or undefined. Requesting a file's attributes requires read permission.
    * @param xattrNames attributes in the user namespace, without `user.`
-   * @param umask if given, `hasOwnSettings` is returned for an empty directory
+   * @param probes with `umask`, `hasOwnSettings` is returned for an empty directory. `probesFiles` asks for `mayLackFiles`
    */
-  async get(path: string, xattrNames: string[] = [], umask?: number): Promise<RfsEntryProto | undefined> {
-    const response = await this.callIfSupported('rfsGetEntry', { src: path, query: { xattrNames, umask } });
+  async get(
+    path: string,
+    xattrNames: string[] = [],
+    probes: Omit<RfsEntryQueryProto, 'xattrNames'> = {},
+  ): Promise<RfsEntryProto | undefined> {
+    const response = await this.callIfSupported('rfsGetEntry', { src: path, query: { xattrNames, ...probes } });
     if (response !== undefined) return response.entry;
     const { fs } = await this.namenodes.call('getFileInfo', { src: path });
     if (fs !== undefined) throw unsupported();

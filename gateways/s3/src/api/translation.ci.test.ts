@@ -517,6 +517,19 @@ test('an unfinished upload makes no prefix, and a private directory still does',
   assert.deepEqual(await prefixes('gone/'), ['gone/day=1/']);
 });
 
+test('an aborted upload does not bring back the directories of a deleted table', async () => {
+  const directories = ['gone/day=1', 'gone/day=2', 'kept/day=1'];
+  for (const path of [...directories.map((key) => `${key}/old`), 'kept/day=2/.crc']) await touch(`/aborts/${path}`);
+  await s3.hdfs().mkdirs('/aborts/empty');
+  const keys = [...directories, 'empty'].map((key) => `/aborts/${key}/new`);
+  const uploads = await Promise.all(keys.map((key) => s3.upload(key, [])));
+  for (const key of directories) await s3.ok('DELETE', `/aborts/${key}/old`);
+  for (const [at, key] of keys.entries()) await s3.ok('DELETE', key, { query: uploads[at]!.query! });
+  assert.deepEqual((await s3.ok('GET', '/aborts')).all('Key'), ['empty/', 'kept/day=2/.crc']);
+  assert.deepEqual(await s3.names('/aborts'), ['empty', 'kept']);
+  assert.deepEqual((await s3.hdfs().entries.get('/aborts/kept', ['s3.implicit']))?.xattrs, []);
+});
+
 test('a listing reads no partition, and one of uploads only those with an upload', async (t) => {
   for (let day = 0; day < 5; day++) await touch(`/lake/t/day=${day}/part`);
   await s3.upload('/lake/t/day=3/new', []);

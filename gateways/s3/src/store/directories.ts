@@ -44,17 +44,18 @@ export async function pruneOnFailure<T>(bucket: Bucket, key: string, write: () =
 }
 
 /** Removes the empty directories that the gateway has made for a key that has not become an object. */
-export function pruneImplicitParents(bucket: Bucket, key: string): Promise<void> {
+export async function pruneImplicitParents(bucket: Bucket, key: string): Promise<void> {
   const directoryKeys = isDirectoryKey(key) ? [...ancestorsOf(key), key] : ancestorsOf(key);
-  return prune(bucket, directoryKeys, (entry) => decodeS3XAttr(entry, 's3.implicit') === true);
+  await prune(bucket, directoryKeys, (entry) => decodeS3XAttr(entry, 's3.implicit') === true);
 }
 
 /**
  * Removes the directories that a deletion has left empty, whoever created them: in S3, a prefix disappears with its
  * last object.
  * @param directoryKeys top-down, starting at the bucket's directory
+ * @returns the remaining directories, bottom-up, if unfinished uploads may be all that keeps them
  */
-export function pruneEmptiedDirectories(bucket: Bucket, directoryKeys: readonly string[]): Promise<void> {
+export function pruneEmptiedDirectories(bucket: Bucket, directoryKeys: readonly string[]): Promise<string[]> {
   return prune(bucket, directoryKeys, () => true);
 }
 
@@ -66,25 +67,31 @@ async function prune(
   bucket: Bucket,
   directoryKeys: readonly string[],
   isWanted: (entry: RfsEntryProto) => boolean,
-): Promise<void> {
-  for (const directoryKey of directoryKeys.slice(1).reverse())
-    if (!(await pruneOne(bucket, bucket.pathOf(directoryKey), isWanted))) return;
+): Promise<string[]> {
+  const bottomUp = directoryKeys.slice(1).reverse();
+  for (const [at, directoryKey] of bottomUp.entries()) {
+    const kept = await pruneOne(bucket, bucket.pathOf(directoryKey), isWanted);
+    if (kept !== undefined) return kept.mayLackFiles ? bottomUp.slice(at) : [];
+  }
+  return [];
 }
 
-/** Returns true if the directory is gone. */
+/** Returns the entry that stays, or undefined if the directory is gone. */
 async function pruneOne(
   { client, env }: Bucket,
   path: string,
   isWanted: (entry: RfsEntryProto) => boolean,
-): Promise<boolean> {
+): Promise<RfsEntryProto | undefined> {
+  const probes = { umask: client.settings.umask, probesFiles: true };
+  let entry: RfsEntryProto | undefined;
   for (let attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
-    const entry = await client.entries.get(path, ['s3.implicit', 's3.object'], client.settings.umask);
-    if (entry === undefined) return true;
+    entry = await client.entries.get(path, ['s3.implicit', 's3.object'], probes);
+    if (entry === undefined) break;
     if (!isDirectory(entry) || entry.childCount > 0 || decodeS3XAttr(entry, 's3.object') || !isWanted(entry)) break;
     const mustKeep = entry.hasOwnSettings || [...env.buckets.values()].includes(path);
     try {
       if (!mustKeep && (await succeedsUnlessRefused(client.entries.delete(path, attributesVersionOf(entry)), ...KEPT)))
-        return true;
+        return undefined;
     } catch (error) {
       // A concurrent Put may have made the directory an object.
       if (isRefusal(error, 'InvalidPathHandleException')) continue;
@@ -93,11 +100,11 @@ async function pruneOne(
     if (!decodeS3XAttr(entry, 's3.implicit')) await markImplicit(client, path);
     break;
   }
-  return false;
+  return entry;
 }
 
 /** The call is refused if the directory is another user's, or is gone. */
-async function markImplicit(client: DfsClient, path: string): Promise<void> {
+export async function markImplicit(client: DfsClient, path: string): Promise<void> {
   await succeedsUnlessRefused(
     setS3XAttr(client, path, 's3.implicit', true),
     'FileNotFoundException',

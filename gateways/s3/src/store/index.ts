@@ -28,12 +28,11 @@ export {
   tooManyConflictsError,
 } from './bucket.js';
 export { type CompleteUploadRequest, completeUpload, publishedBy } from './complete-upload.js';
+export { type DeleteCondition, deleteObject } from './delete-object.js';
 export { checkObjectKey, isBucketName, isDirectoryKey, isServedBucketName, isValidObjectKey } from './keys.js';
 export { commonPrefixOf, type Listing, type ListQuery, listObjects } from './listing.js';
 export type { ObjectMetadata, StoredDigest } from './object-description.js';
 export {
-  type DeleteCondition,
-  deleteObject,
   matchesEtag,
   metadataOf,
   noSuchKey,

@@ -3,7 +3,7 @@ import { forEachConcurrently } from '@rfs/base/collections';
 import { pause } from '@rfs/base/env';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
-import { isRefusal } from '../errors/index.js';
+import { isRefusal, succeedsUnlessRefused } from '../errors/index.js';
 import { type Bucket, isDirectory, keySegmentOf, successorKey } from './bucket.js';
 import { invalidKeyReason, MAX_KEY_BYTES } from './keys.js';
 import { entryToS3Object, LISTING_XATTRS, objectWithVisibleLength, type S3Object } from './objects.js';
@@ -61,6 +61,12 @@ export async function listObjects(bucket: Bucket, query: ListQuery): Promise<Lis
   if (directoryKey !== undefined && query.maxKeys > 0) await walk.start(directoryKey);
   if (walk.count === 0) await bucket.require();
   return { ...walk.listing, objects: await withVisibleLengths(bucket, walk.listing.objects) };
+}
+
+/** True if a listing of this directory has an object, or if the user may not find out. */
+export async function mayHaveObjects(bucket: Bucket, directoryKey: string): Promise<boolean> {
+  const walk = new KeyWalk(bucket, { prefix: directoryKey, delimiter: '', marker: '', maxKeys: 1 });
+  return !(await succeedsUnlessRefused(walk.start(directoryKey), 'AccessControlException')) || walk.count > 0;
 }
 
 /** A file whose datanodes do not respond in time keeps the length that the namenode knows. */

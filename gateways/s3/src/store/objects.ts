@@ -1,18 +1,10 @@
 import type { DfsInputStream } from '@rfs/client/dfs';
 import type { RfsEntryProto } from '@rfs/protocol/messages';
 import { md5Hex } from '../checksums/index.js';
-import { isRefusal, S3Error, succeedsUnlessRefused } from '../errors/index.js';
-import {
-  attributesVersionOf,
-  decodeS3XAttr,
-  encodeS3XAttr,
-  replaceObjectAttributes,
-  type S3XAttrName,
-  type SensitiveMetadata,
-} from './attributes.js';
+import { isRefusal, S3Error } from '../errors/index.js';
+import { decodeS3XAttr, type S3XAttrName, type SensitiveMetadata } from './attributes.js';
 import { type Bucket, isDirectory, isFile, MAX_CONFLICT_ATTEMPTS, tooManyConflictsError } from './bucket.js';
-import { pruneEmptiedDirectories } from './directories.js';
-import { ancestorsOf, isDirectoryKey } from './keys.js';
+import { isDirectoryKey } from './keys.js';
 import { type ObjectMetadata, readSensitiveMetadata, type StoredDigest } from './object-description.js';
 
 /** The details of an encrypted object are empty in a listing. `openObject` decrypts them. */
@@ -109,32 +101,4 @@ export async function objectWithVisibleLength(bucket: Bucket, object: S3Object):
     if (isRefusal(error, 'AccessControlException', 'FileNotFoundException', 'IOException')) return object;
     throw error;
   }
-}
-
-/** True for an object that may be deleted. */
-export type DeleteCondition = (object: S3Object) => boolean;
-
-/** Deletes an object if it exists, and the directories that it leaves empty. */
-export async function deleteObject(bucket: Bucket, key: string, condition: DeleteCondition | undefined): Promise<void> {
-  const { client } = bucket;
-  const path = bucket.pathOf(key);
-  for (let attempt = 0; attempt < MAX_CONFLICT_ATTEMPTS; attempt++) {
-    // A file can be deleted without the right to read it.
-    const entry = await bucket.entry(key, isDirectoryKey(key) || condition !== undefined ? LISTING_XATTRS : []);
-    const object = entry && entryToS3Object(key, entry);
-    if (entry === undefined || object === undefined) return void (await bucket.require());
-    // A file that is being written can grow without the namenode, so no condition is known to hold for it.
-    if (condition !== undefined && (entry.isOpen || !condition(object))) throw preconditionFailed();
-    // A directory keeps its content version when it becomes an object, or ceases to be one.
-    const version = isDirectory(entry) ? attributesVersionOf(entry) : entry.version;
-    if (entry.childCount > 0) {
-      if (!(await replaceObjectAttributes(client, path, version, [encodeS3XAttr('s3.implicit', true)]))) continue;
-      // Its last child may have been deleted meanwhile.
-      return pruneEmptiedDirectories(bucket, [...ancestorsOf(key), key]);
-    }
-    const deletion = client.entries.delete(path, version);
-    if (await succeedsUnlessRefused(deletion, 'InvalidPathHandleException', 'PathIsNotEmptyDirectoryException'))
-      return pruneEmptiedDirectories(bucket, ancestorsOf(key));
-  }
-  throw tooManyConflictsError(key);
 }
