@@ -87,3 +87,11 @@ await check('js-presigned-object: metadata outside ASCII', async () => {
   await presignedPut(new sdk.PutObjectCommand({ ...target, Metadata: { author: metadata.text } }), content);
   assert.deepEqual((await s3.headObject(target)).Metadata, { author: metadata.returned });
 });
+
+await check('js-presigned-object: the name of a download outside ASCII', async () => {
+  const target = { Bucket: 'js-presigned-object', Key: 'named' };
+  const ResponseContentDisposition = `attachment; filename="${metadata.text}"`;
+  await upload(target, 'content');
+  const { headers } = await fetchPresigned(new sdk.GetObjectCommand({ ...target, ResponseContentDisposition }));
+  assert.equal(Buffer.from(headers.get('content-disposition'), 'latin1').toString(), ResponseContentDisposition);
+});

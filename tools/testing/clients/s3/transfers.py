@@ -189,6 +189,19 @@ for writer in plain_crt, rust:
             same(writer.get("described"), content)
             same(s3.head_object(Bucket=writer.bucket, Key="described")["Metadata"], {"author": CASES["metadata"]["returned"]})
 
+with check("object-store: ranges and conditional writes"):
+    first = obstore.put(rust.store, "digits", b"0123456789", mode="create")
+    same([bytes(each) for each in obstore.get_ranges(rust.store, "digits", starts=[0, 8], ends=[1, 10])], [b"0", b"89"])
+    same(bytes(obstore.get(rust.store, "digits", options={"range": {"suffix": 3}}).bytes()), b"789")
+    obstore.put(rust.store, "digits", b"new", mode={"e_tag": first["e_tag"]})
+    same(rust.get("digits"), b"new")
+    obstore.delete(rust.store, "digits")
+
+for content in b"", b"1", SEVERAL_PARTS:
+    with check(f"crt: {len(content)} bytes without an announced length"):
+        plain_crt.send("PUT", "streamed", [], content)
+        same(plain_crt.get("streamed"), content)
+
 with check("object-store: an unfinished upload is neither an object nor a prefix"):
     rust.put("table/old", b"1")
     writers = [obstore.open_writer(rust.store, key) for key in ("table/new", "fresh/part/new")]
