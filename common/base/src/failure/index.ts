@@ -61,3 +61,4 @@ export class NewerRelease extends Error {
     );
   }
 }
+export { HINT_LINE, summarizeMessage } from './summary.js';

@@ -1,3 +1,4 @@
+import { HINT_LINE } from '@rfs/base/failure';
 import { spaceConsumedByBlock } from '@rfs/protocol/erasure-coding';
 import { failure } from '@rfs/protocol/exceptions';
 import { storageTypeName } from '@rfs/protocol/messages';
@@ -71,7 +72,7 @@ export function checkQuotaForNewInodes(from: Directory, inodes: number): Refusal
   }
 }
 
-/** Checks the quotas for more bytes in a file, with their replicas or parity. A sentence follows HDFS's refusal. */
+/** Checks the quotas for more bytes in a file, with their replicas or parity. A hint follows HDFS's refusal. */
 export function checkQuotaForFileGrowth(file: File, bytes: number): Refusal | undefined {
   const space = bytes > 0 ? spaceConsumedByBlock(file.redundancy, bytes) : 0;
   const refusal = checkQuota(file.parent, 0, space, null, growthByStorageType(file, bytes, space));
@@ -79,7 +80,7 @@ export function checkQuotaForFileGrowth(file: File, bytes: number): Refusal | un
   const reserved = withUnit(spaceConsumedByBlock(file.redundancy, file.blockCapacityBytes));
   return failure(
     refusal.code,
-    `${refusal.message}. Until it is closed, a file reserves a whole block with its replicas or parity: ${reserved} for this one`,
+    `${refusal.message}${HINT_LINE}Until it is closed, a file reserves a whole block with its replicas or parity: ${reserved} for this one`,
   );
 }
 

@@ -83,7 +83,7 @@ describe('quotas by storage type', () => {
     const second = begin(harness, '/d/b') as AllocatedBlock;
     const refusal =
       'QuotaByStorageTypeExceededException: Quota by storage type : SSD on path : /d is exceeded. ' +
-      'quota = 600 B but space consumed = 900 B. ' +
+      'quota = 600 B but space consumed = 900 B\nHint: ' +
       'Until it is closed, a file reserves a whole block with its replicas or parity: 300 B for this one';
     assert.equal(begin(harness, '/d/c'), refusal);
     end(harness, '/d/a', first, 10);

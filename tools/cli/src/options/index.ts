@@ -1,5 +1,5 @@
 import { ConfigError } from '@rfs/base/config';
-import { explainNativeLoadFailure, FailureError, StartRefused } from '@rfs/base/failure';
+import { explainNativeLoadFailure, FailureError, StartRefused, summarizeMessage } from '@rfs/base/failure';
 import { DEFAULT_NAMENODE } from '@rfs/client/environment';
 import type { Argv } from 'yargs';
 import type { Command } from '../contract/index.js';
@@ -109,7 +109,7 @@ export function createCommand(name: string, run: Command['run']): Command {
  * namenode can be reached, the line also says what to do.
  */
 export function errorMessageOf(error: Error): string {
-  const line = error.message.split('\n', 1)[0]!;
+  const line = summarizeMessage(error.message);
   if (!(error instanceof FailureError) || error.failure.code !== 'ConnectException') return line;
   return line.startsWith(`${DEFAULT_NAMENODE}:`)
     ? `${line}. If your cluster is elsewhere, set HADOOP_CONF_DIR to the directory with its configuration`

@@ -74,12 +74,6 @@ const WANTED_DIFFERENCES: readonly WantedDifference[] = [
     treesDiffer: true,
   },
   {
-    calls: /^(addBlock|append|truncate)$/,
-    here: /^(DSQuota|QuotaByStorageType)Exceeded.*a file reserves a whole block/,
-    there: /^(DSQuota|QuotaByStorageType)Exceeded/,
-    why: 'rfs adds a sentence about the reservation of a block.',
-  },
-  {
     calls: /^setQuota$/,
     here: /^(IllegalArgument|UnsupportedAction)Exception/,
     there: /^(FileNotFound|AccessControl|ParentNotDirectory|SnapshotAccessControl)Exception/,

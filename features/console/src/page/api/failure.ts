@@ -1,14 +1,14 @@
-import { Failure, FailureError } from '@rfs/base/failure';
+import { Failure, FailureError, summarizeMessage } from '@rfs/base/failure';
 
 /** An error response from the namenode or a datanode, with the name of the HDFS exception. */
 export class Refusal extends FailureError {
   readonly exception: string;
   readonly status: number;
-  /** All lines of the text. `message` is the first one, since Apache puts the stack trace behind it. */
+  /** All lines of the text. `message` is their summary, since Apache puts the stack trace behind it. */
   readonly details: string;
 
   constructor(exception: string, details: string, status: number) {
-    super(new Failure(exception, details.split('\n', 1)[0] as string));
+    super(new Failure(exception, summarizeMessage(details)));
     this.details = details;
     this.exception = exception;
     this.status = status;

@@ -128,7 +128,7 @@ test('a refused copy keeps the old file and leaves no fragment, also with -d', a
   const limit = `op=SETQUOTA&storagespacequota=${2 * BLOCK_BYTES}&user.name=root`;
   assert.ok((await fetch(`${cluster.description.webhdfs}/webhdfs/v1/quota?${limit}`, { method: 'PUT' })).ok);
   for (const line of ['-put -f large /quota/f', '-put -f -d large /quota/f', '-put -d large /quota/other']) {
-    assert.match((await fs(line)).err, /quota of \/quota is exceeded/, line);
+    assert.match((await fs(line)).err, /quota of \/quota is exceeded.*\. Until it is closed, a file reserves/, line);
     assert.deepEqual([await good('-ls -C /quota'), await good('-cat /quota/f')], ['/quota/f\n', 'old'], line);
   }
 });
