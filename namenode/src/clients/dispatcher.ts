@@ -82,7 +82,8 @@ export class ClientCallDispatcher {
     const { handler, deps } = call;
     const resume = (step: () => void) => retryOnRowMiss(machine.misses, step, sink);
     if (isFailure(caller)) sink.fail(caller);
-    else if (callers.gate?.appliesTo(caller)) {
+    // A token is verified after an msync, which must work without policies, or no superuser with a token could log in.
+    else if (callers.gate?.appliesTo(caller) && method !== 'msync') {
       callers.gate.serve(caller, gatedCallOf(method, call, request, context), sink, (admitted, audited) =>
         resume(() => handler(deps, request as never, context, admitted, audited, resume)),
       );

@@ -261,3 +261,20 @@ test('policies stay when the settings no longer name their source, until they ar
   await site.start(options, ['rfs.ranger.policy.file=', 'rfs.ranger.drop-policies=true']);
   await until('only the modes apply', async () => (await site.listings()) === '403,403,200,200');
 });
+
+test("a superuser's token is accepted while the policies are not loaded", async (context) => {
+  const settings = [
+    'dfs.namenode.inode.attributes.provider.class=org.apache.ranger.authorization.hadoop.RangerHdfsAuthorizer',
+    'ranger.plugin.hdfs.service.name=lake',
+    'ranger.plugin.hdfs.policy.rest.url=http://127.0.0.1:1',
+  ].flatMap((each) => ['-D', each]);
+  const site = new Site(context);
+  site.cluster = await ProcessCluster.start('--secure', '--datanodes', '0', '--no-flight', ...settings);
+  const { conf, tls = assert.fail('the cluster is insecure') } = site.cluster.description;
+  const token = join(site.directory, 'token');
+  const withCertificate = { HADOOP_CONF_DIR: conf, RFS_TLS_DIRECTORY: tls.directory };
+  assert.equal((await runRfsInProcess(['token', 'create', ROOT, '--out', token], withCertificate)).code, 0);
+  const withToken = { HADOOP_CONF_DIR: conf, HADOOP_TOKEN_FILE_LOCATION: token };
+  const { code, err } = await runRfsInProcess(['fs', '-mkdir', '/made'], withToken);
+  assert.equal(code, 0, err);
+});

@@ -88,7 +88,9 @@ export class DelegationTokenAuthority implements TokenAuthority {
       check(tokenExpiryOf(machine, token));
       return;
     }
-    service.call('msync', {}, internalCallContext(INTERNAL_CALLER.user), {
+    // With its groups given, the call does not depend on LDAP.
+    const context = { ...internalCallContext(INTERNAL_CALLER.user), groups: INTERNAL_CALLER.groups };
+    service.call('msync', {}, context, {
       reply: (_nothing, stateId = machine.appliedIndex) =>
         check(
           stateId <= machine.appliedIndex
