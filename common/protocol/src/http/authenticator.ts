@@ -331,7 +331,8 @@ async function verifyToken(
 }
 
 async function negotiate(ways: HttpAuthMethods, text: string, response: ServerResponse): Promise<Proven | Failure> {
-  if (ways.negotiate === undefined) return authenticationFailure('This port has no Kerberos principal');
+  if (ways.negotiate === undefined)
+    return authenticationFailure('This port has no Kerberos principal; see dfs.web.authentication.kerberos.principal');
   const accepted = await ways.negotiate(Buffer.from(text, 'base64'));
   if (isFailure(accepted))
     return accepted.code === 'RetriableException' ? accepted : authenticationFailure(accepted.message);

@@ -29,6 +29,7 @@ const PERMITTED_USERS: Record<DocumentKind, string> = {
 };
 const NOT_MODIFIED = 304;
 const FORBIDDEN = 403;
+const NOT_FOUND = 404;
 
 /** Downloads documents from Ranger Admin, as RangerAdminRESTClient does. It never requests deltas. */
 export class RangerAdminPolicySource implements PolicySource {
@@ -59,6 +60,16 @@ export class RangerAdminPolicySource implements PolicySource {
     throw new RangerDocumentError(`the ${kind} cannot be downloaded from ${reasons.join('; ')}`);
   }
 
+  private adviceFor(status: number, kind: DocumentKind): string {
+    const { service, logsIn } = this.settings;
+    if (status === NOT_FOUND) return `. Check the URL, and that Ranger has a service named ${service}`;
+    if (status !== FORBIDDEN || !logsIn) return '';
+    return (
+      `. In Ranger, add the namenode's user to ${PERMITTED_USERS[kind]} of the service ${service}. ` +
+      "With Kerberos, Ranger's own auth_to_local names that user, by default after the first part of the principal"
+    );
+  }
+
   private async download(
     base: URL,
     kind: DocumentKind,
@@ -83,11 +94,9 @@ export class RangerAdminPolicySource implements PolicySource {
     if (response.status !== 200) {
       await response.body?.cancel();
       if (response.status === NOT_MODIFIED && active !== undefined) return active.document;
-      const advice =
-        response.status === FORBIDDEN && logsIn
-          ? `. In Ranger, add the namenode's user to ${PERMITTED_USERS[kind]} of the service ${service}`
-          : '';
-      throw new RangerDocumentError(`the response has status ${response.status}${advice}`);
+      throw new RangerDocumentError(
+        `the response has status ${response.status}${this.adviceFor(response.status, kind)}`,
+      );
     }
     const document = JsonObjectReader.parse(await readBody(response), 'the response');
     if (kind === 'policies' && (document.text('serviceName') !== service || !document.has(field))) {

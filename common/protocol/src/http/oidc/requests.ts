@@ -17,6 +17,8 @@ export function providerFetch(http: ProviderConnections) {
 /** The reason in an error of the OIDC libraries, in the provider's own words if it has sent any. */
 export function describeProviderError(thrown: unknown): string {
   const { message, cause, error, error_description } = thrown as Error & Record<'error' | 'error_description', unknown>;
+  if (typeof error !== 'string' && cause instanceof Response)
+    return `${message} (status ${cause.status}). Check rfs.oidc.issuer`;
   if (typeof error !== 'string') return cause instanceof Error ? cause.message : message;
   const detail = typeof error_description === 'string' ? ` (${error_description.slice(0, 300)})` : '';
   return `the provider says ${error}${detail}`.replace(/\p{Cc}+/gu, ' ');

@@ -29,22 +29,28 @@ import { isReadable } from './kerberos.js';
 /**
  * The components that read settings. Each refuses to start with invalid or contradictory values. A client configuration
  * lacks the keys and certificates of daemons, so a daemon's security rules apply only if it has a directory, and not to
- * a user with a token.
+ * a user with a token, or one who cannot read its keytab.
  */
 function readersOf(features: readonly Feature[]): readonly (readonly [OptionTable, readonly ConfigRule[]])[] {
   const { table, rules } = namenodeSettings(features);
   return [
     [{}, clientConfigRules],
-    [table, rules.map((rule) => ifDaemon(rule, namenodeOptions.nameDirs))],
-    [datanodeOptions, datanodeConfigRules.map((rule) => ifDaemon(rule, datanodeOptions.dataDirs))],
+    [table, rules.map((rule) => ifDaemon(rule, namenodeOptions.nameDirs, kerberosOptions.namenodeKeytab))],
+    [
+      datanodeOptions,
+      datanodeConfigRules.map((rule) => ifDaemon(rule, datanodeOptions.dataDirs, kerberosOptions.datanodeKeytab)),
+    ],
   ];
 }
 
-function ifDaemon(rule: ConfigRule, directories: Option<unknown>): ConfigRule {
+function ifDaemon(rule: ConfigRule, directories: Option<unknown>, keytab: Option<string | undefined>): ConfigRule {
   const isAboutSecurity = rule.options.some((option) => Object.values<unknown>(securityOptions).includes(option));
   if (!isAboutSecurity) return rule;
-  const isClient = (config: Config): boolean =>
-    config.sourceOf(directories) === 'default' || config.get(kerberosOptions.tokenFiles) !== undefined;
+  const isClient = (config: Config): boolean => {
+    const keytabPath = config.get(keytab);
+    if (keytabPath !== undefined && !isReadable(keytabPath)) return true;
+    return config.sourceOf(directories) === 'default' || config.get(kerberosOptions.tokenFiles) !== undefined;
+  };
   return { ...rule, check: (config) => (isClient(config) ? undefined : rule.check(config)) };
 }
 
