@@ -96,15 +96,21 @@ export function loginFromKeytab(principal: string, keytab: string): KerberosLogi
   return loginOf(gss, principal, { client_keytab: `FILE:${keytab}`, ccache });
 }
 
-/** Uses the ticket cache of `kinit`. It is read for each connection, so a later `kinit` takes effect. */
-export function loginFromTicketCache(): KerberosLogin | HdfsFailure {
+/**
+ * Uses the ticket cache of `kinit`. It is read for each connection, so a later `kinit` takes effect.
+ * @param principal whose tickets are required; by default those of the last `kinit`
+ */
+export function loginFromTicketCache(principal?: string): KerberosLogin | HdfsFailure {
   const gss = Gssapi.load();
+  const wanted = principal === undefined ? null : gss.importName(principal);
+  if (wanted === null && principal !== undefined) return kerberosFailure(principal, 'this is not a Kerberos principal');
   const name: GssOutParameter<GssHandle | null> = [null];
   const credential: GssOutParameter<GssHandle | null> = [null];
-  let status = gss.call('acquire_cred_from', null, 0, null, INITIATE, null, credential, null, [0]);
+  let status = gss.call('acquire_cred_from', wanted, 0, null, INITIATE, null, credential, null, [0]);
   if (status.major === GSS_S_COMPLETE) status = gss.call('inquire_cred', credential[0], name, null, null, null);
   const cause = status.major === GSS_S_COMPLETE ? undefined : gss.describeStatus(status);
   gss.call('release_cred', credential);
+  gss.call('release_name', [wanted]);
   if (cause !== undefined) return kerberosFailure('There is no valid Kerberos ticket', cause);
   return loginOf(gss, gss.takeName(name));
 }

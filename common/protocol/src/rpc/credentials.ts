@@ -66,14 +66,22 @@ export class Credentials {
   }
 
   /**
-   * The credentials of a command: token files, or else rfs.tls.directory, and the ticket cache. A token takes
+   * The credentials of a command: token files, or else rfs.tls.directory, and Kerberos. A token takes
    * precedence, so that the command has the rights of the token's owner even in a shell with the cluster's certificate.
    * Throws ConfigError and StartRefused.
    */
   static ofClient(config: Config): Credentials {
+    // Hadoop's client reads these variables (UserGroupInformation.LoginParams).
+    const principal = config.variable('KRB5PRINCIPAL');
+    const keytab = usesKerberos(config) ? config.variable('KRB5KEYTAB') : undefined;
     let login: KerberosLogin | HdfsFailure | undefined;
+    if (keytab !== undefined) {
+      if (principal === undefined)
+        throw ConfigError.ofSource('environment variable KRB5KEYTAB', 'set KRB5PRINCIPAL too');
+      login = loginFromKeytab(principal, keytab);
+    }
     const kerberos = (): KerberosLogin | HdfsFailure => {
-      if (login === undefined || isFailure(login)) login = loginFromTicketCache();
+      if (login === undefined || isFailure(login)) login = loginFromTicketCache(principal);
       return login;
     };
     const tokens = tokensOf(config);

@@ -16,8 +16,10 @@ export class UserGroupAccessList {
     this.allowsEveryone = isEveryone;
   }
 
-  names(user: string): boolean {
-    return this.allowsEveryone || this.users.includes(user);
+  /** @param realUser the proxy user who acts as `user`. `~hive` names all users for whom hive acts */
+  names(user: string, realUser?: string): boolean {
+    const { allowsEveryone, users } = this;
+    return allowsEveryone || users.includes(user) || (realUser !== undefined && users.includes(`~${realUser}`));
   }
 
   get hasGroups(): boolean {

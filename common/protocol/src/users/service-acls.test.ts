@@ -123,3 +123,15 @@ test('a list that would block less than it seems to is refused, and a refresh th
   const decision = await new Promise((done) => acls.check(CALLERS.alice, protocols.client.name, done));
   assert.notEqual(decision, undefined);
 });
+
+test('a tilde names the users for whom a proxy user acts, also in a list of blocked users', async () => {
+  const settings = (key: string) => ({
+    'hadoop.security.authorization': 'true',
+    [`security.client.protocol.${key}`]: '~dn',
+  });
+  assert.deepEqual(await allowed(protocols.client.name, settings('acl')), ['proxied']);
+  assert.deepEqual(
+    await allowed(protocols.client.name, settings('acl.blocked')),
+    EVERYBODY.filter((name) => name !== 'proxied'),
+  );
+});

@@ -112,7 +112,7 @@ export class ServiceAcls {
     } else {
       this.withGroups(caller, acl, (groups) => {
         if (isFailure(groups)) return done(groups);
-        const isIn = (list: UserGroupAccessList): boolean => list.names(user) || list.hasGroupOf(groups);
+        const isIn = (list: UserGroupAccessList): boolean => list.names(user, realUser) || list.hasGroupOf(groups);
         if (isIn(acl.users) && !isIn(acl.blockedUsers)) done(undefined);
         else refuse(who, ': denied by configured ACL');
       });
@@ -147,8 +147,8 @@ export class ServiceAcls {
     acl: ServiceAcl,
     done: (groups: readonly string[] | Failure) => void,
   ): void {
-    const { user, groups } = caller;
-    const matter = acl.blockedUsers.hasGroups || (acl.users.hasGroups && !acl.users.names(user));
+    const { user, realUser, groups } = caller;
+    const matter = acl.blockedUsers.hasGroups || (acl.users.hasGroups && !acl.users.names(user, realUser));
     if (groups === undefined && matter) this.groups.resolve(user, done, caller);
     else done(groups ?? []);
   }

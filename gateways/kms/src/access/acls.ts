@@ -26,7 +26,7 @@ const ACCESS_LIST = types.accessListSetting();
 export interface Caller {
   readonly user: string;
   readonly groups: readonly string[];
-  /** The proxy user who acts as `user`. An ACL names all whom it acts for with a tilde: `~hive`. */
+  /** The proxy user who acts as `user`. */
   readonly realUser?: string | undefined;
 }
 
@@ -105,8 +105,7 @@ export class KmsAcls {
 
   private has(name: string, { user, groups, realUser }: Caller): boolean {
     const list = this.lists.get(name);
-    if (list === undefined) return false;
-    return list.names(user) || list.hasGroupOf(groups) || (realUser !== undefined && list.names(`~${realUser}`));
+    return list !== undefined && (list.names(user, realUser) || list.hasGroupOf(groups));
   }
 }
 

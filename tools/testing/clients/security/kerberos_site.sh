@@ -57,6 +57,11 @@ printf '%s\n' 'addent -password -p hdfs/localhost -k 1 -e aes256-cts' sesame 'wk
 mv guessed.keytab "$secure/service.keytab"
 both_log_in "a keytab with the right key under another version"
 
+without_tickets() { KRB5CCNAME=$work/none KRB5KEYTAB=$secure/alice.keytab "$@"; }
+without_tickets env KRB5PRINCIPAL=alice "$rfs" fs -test -d many || wrong "KRB5KEYTAB is not used"
+refused "KRB5KEYTAB without a principal" "set KRB5PRINCIPAL too" without_tickets "$rfs" fs -ls many
+refused "another principal's tickets" "no valid Kerberos ticket" env KRB5PRINCIPAL=bob "$rfs" fs -ls many
+
 mkdir collection
 for cache in "$work/plain" "DIR:$work/collection" KEYRING:session:rfs; do
   KRB5CCNAME=$cache keyctl session - sh -c 'kinit -kt "$1" alice && "$0" fs -ls many' "$rfs" "$secure/alice.keytab" > listing 2> said ||
