@@ -33,10 +33,18 @@ describe('three namenodes that several users share', () => {
   const bean = (name: string) => fetchJmxBean(first().http, `Hadoop:service=NameNode,name=${name}`);
   const metric = async (name: string, { http } = first()): Promise<number> =>
     Number(new RegExp(`^${name} (.*)`, 'm').exec(await (await fetch(`http://${http}/metrics`)).text())?.[1]);
+  /** A namenode reads the throttles periodically, so its count may still be that of an earlier test's. */
+  const throttle = async (user: string, namenode = first()): Promise<void> => {
+    await until('no throttle applies', async () => (await metric('rfs_throttled_users', namenode)) === 0);
+    assert.equal(
+      (await rfs('throttle', user, '1')).out,
+      `${user} is limited to 1 calls per second on each namenode.\n`,
+    );
+    await until('the throttle applies', async () => (await metric('rfs_throttled_users', namenode)) === 1);
+  };
   /** Throttles etl, and leaves a minute's calls in the queue of a namenode. Resolves to their answers. */
   const flood = async (namenode = first()) => {
-    assert.equal((await rfs('throttle', 'etl', '1')).out, 'etl is limited to 1 calls per second on each namenode.\n');
-    await until('the throttle applies', async () => (await metric('rfs_throttled_users', namenode)) === 1);
+    await throttle('etl', namenode);
     const calls = Array.from({ length: 60 }, () => {
       const client = rpcClientOf(cluster, namenode.rpc, 'etl');
       return callAsync(client, protocols.client, 'getFileInfo', { src: '/' }).finally(() => client.close());
@@ -100,8 +108,7 @@ describe('three namenodes that several users share', () => {
   });
 
   test('the HTTP requests of clients that have disconnected do not use up the rate of a throttled user', async () => {
-    await rfs('throttle', 'gone', '1');
-    await until('the throttle applies', async () => (await metric('rfs_throttled_users')) === 1);
+    await throttle('gone');
     // At one call per second, either half would outlast the test's timeout.
     const requests = ['fsck?path=/', 'webhdfs/v1/?op=GETFILESTATUS'].flatMap((path) =>
       Array.from({ length: 120 }, () =>
