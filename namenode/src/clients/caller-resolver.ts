@@ -56,8 +56,8 @@ export class CallerResolver {
   }
 
   /**
-   * The caller of a read that does not pass the dispatcher. The groups that an identity provider has asserted replace
-   * those that are looked up.
+   * The caller of a read that does not pass the dispatcher. If the identity has the groups of its OIDC login, they are not
+   * looked up again.
    * @param operation the name under which Ranger's audit log records its denials
    */
   resolveIdentity(

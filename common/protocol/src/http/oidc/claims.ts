@@ -94,7 +94,13 @@ function groupsIn(claims: Claims, claim: string, user: string): string[] | Failu
   if (!groups.every((name) => GROUP_NAME.test(name))) {
     return loginRefused(`the claim ${claim} must have names of groups, of at most 128 characters and without commas`);
   }
-  if (groups.length <= MAX_GROUPS && encodeTokenGroups(groups).length <= MAX_TOKEN_GROUP_BYTES) return groups;
+  return groups;
+}
+
+/** Refuses a user whose groups would not fit into a delegation token. */
+export function withinGroupLimits(found: OidcUser): OidcUser | Failure {
+  const { user, groups = [] } = found;
+  if (groups.length <= MAX_GROUPS && encodeTokenGroups(groups).length <= MAX_TOKEN_GROUP_BYTES) return found;
   return loginRefused(
     `${user} has more than ${MAX_GROUPS} groups, or their names take more than ${MAX_TOKEN_GROUP_BYTES} bytes. ${SEND_FEWER}`,
   );

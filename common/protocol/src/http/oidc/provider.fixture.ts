@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { httpSecurityRules, loadConfig, namenodeOptions } from '@rfs/base/config';
-import { isFailure, orThrow } from '@rfs/base/failure';
+import { type Failure, isFailure, orThrow } from '@rfs/base/failure';
 import { systemClock, VirtualClock } from '@rfs/base/system';
 import { exportJWK, generateKeyPair, type JWK, SignJWT } from 'jose';
 import { superuserRule } from '../../users/index.js';
@@ -60,7 +60,14 @@ export async function mockProvider(issuer: string, settings: Record<string, stri
   };
   const config = loadConfig(namenodeOptions, { properties, system: { 'user.name': 'hdfs' } }, httpSecurityRules);
   const parsed = oidcSettingsOf(config) as OidcSettings;
-  const provider = new OidcProvider(parsed, superuserRule(config, 'hdfs'), async () => [], clock, http);
+  const mappedGroups: Record<string, readonly string[] | Failure> = {};
+  const provider = new OidcProvider(
+    parsed,
+    superuserRule(config, 'hdfs'),
+    async (user) => mappedGroups[user] ?? [],
+    clock,
+    http,
+  );
   const sign = (claims: Claims): Promise<string> => {
     const iat = Math.floor(clock.nowMs() / 1000);
     return new SignJWT({ iss: issuer, aud: 'rfs', sub: '1', iat, exp: iat + 600, ...claims })
@@ -71,7 +78,7 @@ export async function mockProvider(issuer: string, settings: Record<string, stri
   const verify = async (jwt: string, accessToken?: string): Promise<string> =>
     outcomeOf(await provider.verify(jwt, async () => false, accessToken));
   return {
-    ...{ routes, requests, http, clock, sign, verify },
+    ...{ routes, mappedGroups, requests, http, clock, sign, verify },
     deviceFlow: { ...parsed, issuer },
     logIn: async (claims: Claims) => verify(await sign(claims)),
     rotate: async () => {

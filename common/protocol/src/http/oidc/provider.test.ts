@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { failure } from '../../exceptions/index.js';
 import { loginWithDeviceFlow } from './device-flow.js';
 import { accessTokenHash, mockProvider } from './provider.fixture.js';
 import { ACCESS_TOKEN_HEADER } from './user-info.js';
@@ -58,6 +59,19 @@ test('groups that would not fit into a delegation token are refused at the login
   const { logIn } = await mockProvider(ISSUER, GROUPS);
   for (const groups of [idsOf(201), idsOf(150).map((id) => `team-${id}`)])
     assert.match(await logIn({ ...ANN, groups }), /more than 200 groups.*only the groups of this application/);
+});
+
+test("the group mapping's groups are added to the claim's, and a failed lookup refuses the login", async () => {
+  for (const allowed of ['false', 'true']) {
+    const settings = { ...GROUPS, 'rfs.oidc.allow-superusers': allowed };
+    const { logIn, logInToConsole, mappedGroups } = await mockProvider(ISSUER, settings);
+    mappedGroups.ann = ['contractors', 'staff'];
+    assert.equal(await logIn({ ...ANN, groups: ['staff'] }), 'ann staff contractors');
+    assert.equal(await logInToConsole({ ...ANN, groups: [] }), 'ann contractors staff');
+    assert.match(await logIn({ ...ANN, groups: idsOf(199) }), /more than 200 groups/);
+    mappedGroups.ann = failure('IOException', 'LDAP is down');
+    assert.equal(await logIn({ ...ANN, groups: ['staff'] }), 'IOException: LDAP is down');
+  }
 });
 
 test('claims that only UserInfo has count, and its response is reused for a minute', async () => {

@@ -3,7 +3,7 @@ import { type Failure, isFailure } from '@rfs/base/failure';
 import type { JWTVerifyGetKey, JWTVerifyResult } from 'jose';
 import type { Configuration } from 'openid-client';
 import type { SuperuserRule } from '../../users/index.js';
-import { type ClaimRules, needsUserInfo, type OidcUser, userIn } from './claims.js';
+import { type ClaimRules, needsUserInfo, type OidcUser, userIn, withinGroupLimits } from './claims.js';
 import { isForAllEntraTenants, isGoogle, issuerNames } from './dialects.js';
 import { openProviderKeys } from './keys.js';
 import {
@@ -170,18 +170,24 @@ export class OidcProvider {
     const more = needsUserInfo(settings, token.payload) ? await userInfo?.claimsOf(token, accessToken) : undefined;
     if (isFailure(more)) return more;
     const found = userIn(settings, token.payload, more?.claims);
-    return isFailure(found) || settings.allowsSuperusers ? found : this.withoutSuperuserRights(found);
+    return isFailure(found) ? found : this.withMappedGroups(found);
   }
 
-  private async withoutSuperuserRights({ user, groups }: OidcUser): Promise<OidcUser | Failure> {
+  /**
+   * Adds the groups of the group mapping to those of the claim, so that a denial for one of them holds for every kind of
+   * login. Applies rfs.oidc.allow-superusers to both.
+   */
+  private async withMappedGroups({ user, groups }: OidcUser): Promise<OidcUser | Failure> {
     const { owner, supergroup } = this.superusers;
-    // The user's groups at the namenode count too, because a check that knows only the name would find them.
-    const known = await this.groupsOf(user);
-    if (isFailure(known)) return known;
-    if (user === owner || known.includes(supergroup)) {
+    const { allowsSuperusers } = this.settings;
+    if (allowsSuperusers && groups === undefined) return { user, groups };
+    const mapped = await this.groupsOf(user);
+    if (isFailure(mapped)) return mapped;
+    if (!allowsSuperusers && (user === owner || mapped.includes(supergroup))) {
       return loginRefused(`${user} is a superuser, and rfs.oidc.allow-superusers is not set`);
     }
-    return { user, groups: groups?.filter((group) => group !== supergroup) };
+    const claimed = groups?.filter((group) => allowsSuperusers || group !== supergroup);
+    return withinGroupLimits({ user, groups: claimed && [...new Set([...claimed, ...mapped])] });
   }
 
   private discover(): Promise<Discovered | Failure> {

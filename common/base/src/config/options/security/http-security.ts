@@ -179,7 +179,7 @@ export const httpSecurityOptions = {
   oidcGroupsClaim: defineOptionalOption({
     key: 'rfs.oidc.groups-claim',
     type: stringSetting(),
-    help: "The claim with the groups, such as groups or realm_access.roles. If unset, the namenode's group mapping is used.",
+    help: 'The claim with the groups, such as groups or realm_access.roles. They are added to those of the group mapping.',
   }),
   oidcAllowsSuperusers: defineOption({
     key: 'rfs.oidc.allow-superusers',
