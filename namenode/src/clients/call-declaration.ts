@@ -23,6 +23,8 @@ export interface CallTraits<Request = unknown, Response = unknown> {
   readonly route: CallRouteKind;
   readonly target: CallFederationScope | ((request: Request) => CallTargetInode);
   readonly audit: AuditRule<Request, Response> | 'NONE';
+  /** Served to everybody even while the access policies are not loaded. It must not reveal or change anything. */
+  readonly needsNoPolicies?: boolean;
 }
 
 /** The declaration of a method. `routing/calls.ts` has the table of all. */

@@ -39,9 +39,9 @@ export function bindCallHandlers<Deps, Table extends CallDeclarations<Deps>>(
   calls: Table,
 ): Record<keyof Table, BoundCall> {
   return Object.fromEntries(
-    Object.entries(calls).map(([method, { route, target, audit, handler }]) => [
+    Object.entries(calls).map(([method, { route, target, audit, needsNoPolicies = false, handler }]) => [
       method,
-      { route, target, audit, handler, deps },
+      { route, target, audit, needsNoPolicies, handler, deps },
     ]),
   ) as Record<keyof Table, BoundCall>;
 }
@@ -82,8 +82,7 @@ export class ClientCallDispatcher {
     const { handler, deps } = call;
     const resume = (step: () => void) => retryOnRowMiss(machine.misses, step, sink);
     if (isFailure(caller)) sink.fail(caller);
-    // A token is verified after an msync, which must work without policies, or no superuser with a token could log in.
-    else if (callers.gate?.appliesTo(caller) && method !== 'msync') {
+    else if (callers.gate?.appliesTo(caller) && !call.needsNoPolicies) {
       callers.gate.serve(caller, gatedCallOf(method, call, request, context), sink, (admitted, audited) =>
         resume(() => handler(deps, request as never, context, admitted, audited, resume)),
       );

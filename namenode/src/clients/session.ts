@@ -70,6 +70,8 @@ export const clientSessionCalls = {
     route: 'NEWEST',
     target: 'ANY',
     audit: 'NONE',
+    // The namenode verifies each token after an msync of its own, also the token of a superuser.
+    needsNoPolicies: true,
     handler: (_deps, _request, _context, _caller, sink) => sink.reply({}),
   },
   // Duplicate renewals are harmless, and every client renews periodically.
