@@ -1,4 +1,4 @@
-import { FailureError } from '@rfs/base/failure';
+import { FailureError, summarizeMessage } from '@rfs/base/failure';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { depthOf, parentOf } from './paths.js';
 import type { DetectedChanges } from './plan.js';
@@ -34,7 +34,7 @@ export class SkippedEntries {
   /** Records the entry as skipped, or throws an error that names it. */
   add(path: string, error: unknown): void {
     if (!(error instanceof FailureError) || this.passedOn.has(error)) throw error;
-    const cause = error.failure.message.split('\n', 1)[0]!;
+    const cause = summarizeMessage(error.failure.message);
     if (!this.skipsAll && !PERMANENT.test(cause)) {
       const text = `./${path} cannot be copied: ${cause}. If this persists, remove it from the source, or use --skip-failed`;
       this.failRound(refusalError('IOException', text));

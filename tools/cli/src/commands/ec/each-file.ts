@@ -1,5 +1,5 @@
 import { forEachConcurrently } from '@rfs/base/collections';
-import { FailureError } from '@rfs/base/failure';
+import { FailureError, summarizeMessage } from '@rfs/base/failure';
 import type { WalkedFile } from '@rfs/client/data-movement';
 
 /** The exit code of a command that SIGINT has ended. */
@@ -23,7 +23,7 @@ export async function forEachFileConcurrently(
       await work(file);
     } catch (error) {
       if (!(error instanceof FailureError) || FATAL.includes(error.failure.code)) throw error;
-      failed(file, error.message.split('\n')[0] as string);
+      failed(file, summarizeMessage(error.message));
     }
   });
 }
