@@ -19,6 +19,7 @@ import { takeFsOptions } from '../framework/options.js';
 import { baseName, parentOf, parsePathUri } from '../model/path.js';
 import { PathItem } from '../model/path-item.js';
 import { describeOtherCopies, pathArgument } from '../undelete/other-copies.js';
+import { findSnapshotCopy } from '../undelete/snapshot-copies.js';
 import { findTrashCopies, ownTrashRoots, recentTrashEntries, type TrashCopy } from '../undelete/trash-copies.js';
 
 export const undeleteCommandInfo: FsCommandInfo = {
@@ -110,11 +111,13 @@ export class UndeleteCommand extends FsShellCommand {
     const { files, path } = item;
     const [copy] = await findTrashCopies(files, await ownTrashRoots(files, path), path);
     // A missing parent is not created, because its permissions may have protected the entry.
-    if (copy !== undefined && (await item.parentExists()) && isLater(copy, await lastRetainedAt(item))) {
+    const hasParent = copy !== undefined && (await files.status(parentOf(path) ?? '/')) !== undefined;
+    if (hasParent && isLater(copy, await lastRetainedAt(item))) {
       const source = copy.status.path;
       if (!(await files.rename(source, path))) throw pathIoError(source, { operation: 'rename', target: path });
       this.print(`Undeleted ${path}`);
       this.warn(`${path} was in the trash, at ${source}`);
+      if (copy.status.kind === 'directory') await this.warnOfSnapshot(item, copy.status.fileId);
       return;
     }
     try {
@@ -133,6 +136,19 @@ export class UndeleteCommand extends FsShellCommand {
     if (copy !== undefined) this.warn(`The trash has another version of ${path}, at ${copy.status.path}`);
   }
 
+  /**
+   * A move to the trash creates the ancestors of its entry there. Such a directory has the path of the real one, but
+   * another inode ID and only the entries that were moved.
+   */
+  private async warnOfSnapshot({ files, path }: PathItem, restoredId: number): Promise<void> {
+    const snapshot = await findSnapshotCopy(files, path);
+    if (snapshot === undefined || (await files.status(snapshot))?.fileId === restoredId) return;
+    this.warn(
+      `The trash may have had only a part of ${path}. A snapshot has another version. ` +
+        `To restore it, run: rfs fs -cp -ptopax ${pathArgument(files, snapshot)} NEW_PATH`,
+    );
+  }
+
   private async undelete(item: PathItem, path: string, fileId: number | undefined): Promise<void> {
     this.foundCount++;
     await deletedOf(item).undelete(path, fileId);
@@ -145,7 +161,7 @@ export class UndeleteCommand extends FsShellCommand {
     const startMs = this.shell.clock.nowMs() - this.periodMs(sinceMs);
     await this.undeleteBelow(item, path, sinceMs);
     for (const copy of await findTrashCopies(files, await ownTrashRoots(files, path), path)) {
-      for await (const entry of recentTrashEntries(files, copy.status, path, startMs)) {
+      for await (const entry of recentTrashEntries(files, copy, path, startMs)) {
         const target = entry.isTaken ? 'NEW_PATH' : pathArgument(files, entry.path);
         const what = `${entry.path}, whose time of deletion the trash does not record`;
         this.skip(what, `-mv ${pathArgument(files, entry.source)} ${target}`);

@@ -63,17 +63,27 @@ export async function findTrashCopies(
  */
 export async function* recentTrashEntries(
   files: ShellFileSystem,
-  copy: FileStatus,
+  copy: TrashCopy,
   directory: string,
   startMs: number,
 ): AsyncGenerator<{ readonly source: string; readonly path: string; readonly isTaken: boolean }, void> {
-  if (copy.kind !== 'directory') return;
-  for (const status of await listIfAllowed(files, copy.path)) {
-    const path = joinPath(directory, baseName(status.path));
+  if (copy.status.kind !== 'directory') return;
+  const children = await childrenOf(files, copy);
+  const names = new Set(children.map(({ status }) => baseName(status.path)));
+  // A move appends the time only to a name that is taken.
+  const versionsByName = Map.groupBy(children, ({ status }) => {
+    const name = baseName(status.path);
+    return names.has(withoutTrashTime(name)) ? withoutTrashTime(name) : name;
+  });
+  for (const [name, versions] of versionsByName) {
+    const path = joinPath(directory, name);
     const present = await files.status(path);
-    if (present?.kind === 'directory' && status.kind === 'directory')
-      yield* recentTrashEntries(files, status, path, startMs);
-    else if (copy.modifiedMs >= startMs) yield { source: status.path, path, isTaken: present !== undefined };
+    for (const version of versions) {
+      if (present?.kind === 'directory' && version.status.kind === 'directory')
+        yield* recentTrashEntries(files, version, path, startMs);
+      else if (version.movedByMs >= startMs)
+        yield { source: version.status.path, path, isTaken: present !== undefined || version !== versions.at(-1) };
+    }
   }
 }
 
@@ -81,12 +91,15 @@ export async function* recentTrashEntries(
 async function childrenNamed(files: ShellFileSystem, parent: TrashCopy, name: string): Promise<TrashCopy[]> {
   if (parent.status.kind !== 'directory') return [];
   const path = joinPath(parent.status.path, name);
-  const children = await listIfAllowed(files, parent.status.path);
-  if (!children.some((each) => each.path === path)) return [];
+  const children = await childrenOf(files, parent);
+  if (!children.some(({ status }) => status.path === path)) return [];
+  return children
+    .filter(({ status }) => status.path === path || withoutTrashTime(baseName(status.path)) === name)
+    .reverse();
+}
+
+async function childrenOf(files: ShellFileSystem, parent: TrashCopy): Promise<TrashCopy[]> {
   // A move changes the modification time of the directory that it moves into, and of none below.
   const movedByMs = Math.max(parent.movedByMs, parent.status.modifiedMs);
-  return children
-    .filter((each) => each.path === path || withoutTrashTime(baseName(each.path)) === name)
-    .map((status) => ({ status, movedByMs }))
-    .reverse();
+  return (await listIfAllowed(files, parent.status.path)).map((status) => ({ status, movedByMs }));
 }

@@ -90,3 +90,35 @@ test('-since names the trash, earlier versions and the replaced directory itself
     /^undelete: Cannot undelete \/f: it exists\. Move it away first\n$/,
   );
 });
+
+test('a path that ends with a slash is restored from the trash', async () => {
+  await run('-mkdir /i', '-put - /i/f < old', '-rm -r -skipTrash /i', '-mkdir /i', '-put - /i/f < new', '-rm -r /i');
+  assert.equal(await run('-undelete /i/', '-cat /i/f'), 'new');
+});
+
+test('-since names an old directory that was moved to the trash in the period and then created again', async () => {
+  await run('-mkdir -p /j/day', '-put - /j/day/f < rows', '-touch -m -t 20200101:000000 /j/day');
+  await run('-rm -r /j/day', '-mkdir /j/day');
+  await followAdvice('-undelete -since 1h /j');
+  assert.equal(await run('-touch -m -t 20200101:000000 /j /j/day', '-cat /j/day/f'), 'rows');
+  await run('-rm -r /j', '-mkdir /j');
+  await followAdvice('-undelete -since 1h /j');
+  assert.equal(await run('-cat /j/day/f'), 'rows');
+});
+
+test('-since gives the name to the last version in the trash, without the time that the move has appended', async () => {
+  await run('-rm -f -skipTrash /earlier', '-mkdir /k', '-put - /k/f < 1', '-rm /k/f', '-put - /k/f < 2', '-rm /k/f');
+  await followAdvice('-undelete -since 1h /k');
+  assert.equal(await run('-cat /earlier /k/f'), '12');
+});
+
+test('a snapshot is named if the trash had only an ancestor of an earlier deletion', async () => {
+  const environment = { HADOOP_CONF_DIR: cluster.description.conf };
+  await run('-mkdir -p /l/t', '-put - /l/t/x < x', '-put - /l/t/y < y');
+  await runRfsInProcess(['dfsadmin', '-allowSnapshot', '/l'], environment);
+  await run('-createSnapshot /l s', '-rm -r /l/t');
+  assert.doesNotMatch((await fs('-undelete /l/t')).err, /snapshot/);
+  await run('-rm /l/t/x', '-rm -r -skipTrash /l/t');
+  await runRfsInProcess(['dfsadmin', '-purgeDeleted', '/l/t'], environment);
+  assert.match((await fs('-undelete /l/t')).err, /only a part of \/l\/t\. .* \S+\/l\/\.snapshot\/s\/t NEW_PATH\n/);
+});
