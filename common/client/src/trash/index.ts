@@ -1,2 +1,2 @@
-export { moveToTrash, type TrashFileSystem } from './move-to-trash.js';
+export { moveToTrash, TRASH_ANCESTOR_MODE, type TrashFileSystem } from './move-to-trash.js';
 export { isInTrashCheckpoint, originalPathOf, withoutTrashTime } from './original-path.js';

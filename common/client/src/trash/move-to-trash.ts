@@ -2,7 +2,8 @@ import { FailureError } from '@rfs/base/failure';
 import { isPathWithin } from '@rfs/base/text';
 import { isRefusal, refusalError } from '@rfs/protocol/exceptions';
 
-const PRIVATE_MODE = 0o700;
+/** The mode of the directories that a move creates in the trash. */
+export const TRASH_ANCESTOR_MODE = 0o700;
 
 /** The calls of a file system that the trash needs. Paths are absolute and normalized. Refusals are FailureErrors. */
 export interface TrashFileSystem {
@@ -41,7 +42,7 @@ export async function moveToTrash(
   let directory = `${root}/Current${withoutLastName(path)}`;
   for (let attempt = 0; ; attempt++) {
     try {
-      if (!(await files.mkdirs(directory, PRIVATE_MODE))) return undefined;
+      if (!(await files.mkdirs(directory, TRASH_ANCESTOR_MODE))) return undefined;
     } catch (error) {
       if (!isFileInTheWay(error)) throw cannotMove(`${directory}/${name}`, error);
       directory = await besideFile(files, directory, nowMs());

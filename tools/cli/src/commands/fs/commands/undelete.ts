@@ -1,7 +1,8 @@
 import { types } from '@rfs/base/config';
 import { parseCounter } from '@rfs/base/ids';
 import { escapeGlob } from '@rfs/base/text';
-import type { DfsUndelete } from '@rfs/client/dfs';
+import type { DfsUndelete, FileStatus } from '@rfs/client/dfs';
+import { TRASH_ANCESTOR_MODE } from '@rfs/client/trash';
 import { isStagingName } from '@rfs/protocol/attributes';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
 import { isAccessAllowed } from '../filesystems/access.js';
@@ -117,7 +118,7 @@ export class UndeleteCommand extends FsShellCommand {
       if (!(await files.rename(source, path))) throw pathIoError(source, { operation: 'rename', target: path });
       this.print(`Undeleted ${path}`);
       this.warn(`${path} was in the trash, at ${source}`);
-      if (copy.status.kind === 'directory') await this.warnOfSnapshot(item, copy.status.fileId);
+      if (copy.status.kind === 'directory') await this.warnIfPartial(item, copy.status);
       return;
     }
     try {
@@ -138,15 +139,18 @@ export class UndeleteCommand extends FsShellCommand {
 
   /**
    * A move to the trash creates the ancestors of its entry there. Such a directory has the path of the real one, but
-   * another inode ID and only the entries that were moved.
+   * another inode ID, the trash's private mode, and only the entries that were moved.
    */
-  private async warnOfSnapshot({ files, path }: PathItem, restoredId: number): Promise<void> {
+  private async warnIfPartial({ files, path }: PathItem, { fileId, mode }: FileStatus): Promise<void> {
     const snapshot = await findSnapshotCopy(files, path);
-    if (snapshot === undefined || (await files.status(snapshot))?.fileId === restoredId) return;
-    this.warn(
-      `The trash may have had only a part of ${path}. A snapshot has another version. ` +
-        `To restore it, run: rfs fs -cp -ptopax ${pathArgument(files, snapshot)} NEW_PATH`,
-    );
+    const doubt = `The trash may have had only a part of ${path}`;
+    if (snapshot === undefined) {
+      if (mode === TRASH_ANCESTOR_MODE)
+        this.warn(`${doubt}, if the directory itself was deleted with -skipTrash or by a program`);
+    } else if ((await files.status(snapshot))?.fileId !== fileId) {
+      const command = `rfs fs -cp -ptopax ${pathArgument(files, snapshot)} NEW_PATH`;
+      this.warn(`${doubt}. A snapshot has another version. To restore it, run: ${command}`);
+    }
   }
 
   private async undelete(item: PathItem, path: string, fileId: number | undefined): Promise<void> {

@@ -122,3 +122,11 @@ test('a snapshot is named if the trash had only an ancestor of an earlier deleti
   await runRfsInProcess(['dfsadmin', '-purgeDeleted', '/l/t'], environment);
   assert.match((await fs('-undelete /l/t')).err, /only a part of \/l\/t\. .* \S+\/l\/\.snapshot\/s\/t NEW_PATH\n/);
 });
+
+test('a directory that the trash may have had only as an ancestor is not restored without a warning', async () => {
+  await run('-mkdir /m', '-put - /m/x < x', '-put - /m/y < y', '-rm -r /m');
+  assert.doesNotMatch((await fs('-undelete /m')).err, /only a part/);
+  await run('-rm /m/x', '-rm -r -skipTrash /m');
+  await runRfsInProcess(['dfsadmin', '-purgeDeleted', '/m'], { HADOOP_CONF_DIR: cluster.description.conf });
+  assert.match((await fs('-undelete /m')).err, /only a part of \/m, if/);
+});
