@@ -23,7 +23,7 @@ export interface CallTraits<Request = unknown, Response = unknown> {
   readonly route: CallRouteKind;
   readonly target: CallFederationScope | ((request: Request) => CallTargetInode);
   readonly audit: AuditRule<Request, Response> | 'NONE';
-  /** Served to everybody even while the access policies are not loaded. It must not reveal or change anything. */
+  /** Served to everybody even while the access policies are not loaded. It must not touch the namespace. */
   readonly needsNoPolicies?: boolean;
 }
 

@@ -61,6 +61,7 @@ export const clientSessionCalls = {
     route: 'ANYWHERE',
     target: 'ANY',
     audit: 'NONE',
+    needsNoPolicies: true,
     handler: (deps, _request, _context, _caller, sink) => {
       sink.reply({ state: deps.proposer.leading ? HAServiceStateProto.ACTIVE : HAServiceStateProto.OBSERVER });
     },

@@ -93,10 +93,13 @@ same "$(groups_of 'al*')" "" "a name cannot change the filter"
 # list USER PATH
 list() { { HADOOP_USER_NAME=$1 "$rfs" fs -ls "$2" 2>&1 && echo allowed || true; } | grep -o 'Permission denied\|are unknown\|^allowed'; }
 same "$(list alice /staff), $(list bob /staff), $(list alice /not-staff)" "allowed, Permission denied, Permission denied" "permissions follow the groups"
+diagnosis() { { "$rfs" doctor -D hadoop.security.group.mapping=org.apache.hadoop.security.LdapGroupsMapping || true; } | grep -o 'can\w* search LDAP'; }
+same "$(diagnosis)" "can search LDAP" "doctor reaches the server"
 
 kill $slapd; wait $slapd || true
 same "$(list alice /staff)" allowed "known groups outlast the server"
 same "$(list carol /not-staff)" "are unknown" "without the server, a new user is refused, and does not count as in no group"
 "$rfs" dfsadmin -refreshUserToGroupsMappings > /dev/null
 same "$(list "$(id -un)" /staff)" allowed "the superuser needs no groups"
+same "$(diagnosis)" "cannot search LDAP" "doctor reports the outage"
 ! grep -r sesame "$CLUSTER/logs" || wrong "the password is in a log"

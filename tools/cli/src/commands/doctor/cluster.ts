@@ -2,6 +2,7 @@ import { isLoopback, parseAuthority } from '@rfs/base/address';
 import { pushAll } from '@rfs/base/collections';
 import { remoteStoreWarning } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
+import { type Failure, isFailure } from '@rfs/base/failure';
 import { escapeLine } from '@rfs/base/text';
 import { configuredHttpAddresses, describeFetchError, type HttpClient, parseRemoteException } from '@rfs/client/http';
 import type { ClusterOverview, ClusterStatusMessage, DatanodeJson } from '@rfs/namenode/endpoints';
@@ -45,7 +46,7 @@ export async function checkCluster(
   requestFromLeader: (isInSafeMode: boolean) => Promise<readonly DoctorFinding[]>,
 ): Promise<readonly DoctorFinding[]> {
   const found: DoctorFinding[] = [];
-  const responses = await Promise.all(
+  const results = await Promise.all(
     configuredHttpAddresses(authority, client.options.config).map(async (address) => {
       const beganMs = clock.nowMs();
       const url = client.urlOf(address, '/api/v1/overview');
@@ -54,6 +55,8 @@ export async function checkCluster(
       return { name: url.origin, response, middleMs: (beganMs + endedMs) / 2, uncertaintyMs: (endedMs - beganMs) / 2 };
     }),
   );
+  const responses = results.flatMap(({ response, ...rest }) => (isFailure(response) ? [] : [{ ...rest, response }]));
+  for (const { name, response } of results) if (isFailure(response)) found.push(refusalFinding(name, response));
   const unreachable: { readonly name: string; readonly reason: string }[] = [];
   for (const { name, response, middleMs, uncertaintyMs } of responses) {
     if (typeof response === 'string') {
@@ -114,7 +117,7 @@ export async function fetchDatanodes(authority: string, client: HttpClient): Pro
   const responses = await Promise.all(
     namenodes.map((at) => fetchJson<{ datanodes: DatanodeJson[] }>(client, client.urlOf(at, '/api/v1/datanodes'))),
   );
-  return responses.find((response) => typeof response !== 'string')?.datanodes ?? [];
+  return responses.flatMap((each) => (typeof each === 'string' || isFailure(each) ? [] : [each]))[0]?.datanodes ?? [];
 }
 
 /** The web ports of the live datanodes; empty if no namenode lists them. */
@@ -125,6 +128,16 @@ export async function fetchLiveDatanodePorts(authority: string, client: HttpClie
     // On a single machine, WebHDFS redirects to the IP address instead of the host name.
     return [{ host, port, name: isLoopback(host) && hostName !== 'localhost' ? host : hostName }];
   });
+}
+
+/** @param name the origin of a namenode that has responded with an error */
+function refusalFinding(name: string, { code, message }: Failure): DoctorFinding {
+  return errorFinding(
+    `The namenode at ${name} is running, but refuses to report its state: ${message}.`,
+    code === 'AuthenticationException'
+      ? 'Log in. A Kerberos ticket needs dfs.web.authentication.kerberos.principal on the namenode.'
+      : 'Check its log, or have a superuser run this command.',
+  );
 }
 
 /**
@@ -273,11 +286,11 @@ export function storeMismatchFindings(
 }
 
 /** Sends a request. Returns the reason as a string if there is no response. */
-async function fetchJson<Body>(client: HttpClient, url: URL): Promise<Body | string> {
+async function fetchJson<Body>(client: HttpClient, url: URL): Promise<Body | Failure | string> {
   try {
     const response = await client.fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
     if (response.ok) return (await response.json()) as Body;
-    return parseRemoteException(await response.text(), `${url.host} responded with status ${response.status}`).message;
+    return parseRemoteException(await response.text(), `${url.host} responded with status ${response.status}`);
   } catch (error) {
     return describeFetchError(error as Error);
   }

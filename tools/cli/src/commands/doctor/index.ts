@@ -20,6 +20,7 @@ import { checkFederation } from './federation.js';
 import { checkDatanodeHostNames, checkHostNames, systemNetworkProbe } from './host-names.js';
 import { checkKerberos } from './kerberos.js';
 import { checkKms } from './kms.js';
+import { checkLdap, LDAP_CHECK_SETTINGS } from './ldap.js';
 import { checkMachine, DAEMON_DIRECTORY_SETTINGS } from './machine.js';
 import { probeNamespaceWrites } from './namespace-writes.js';
 import { pickDatanodesToProbe } from './probes.js';
@@ -64,6 +65,7 @@ export const doctorCommand = createCommand('rfs doctor', async (args, context) =
     const client = clientConfig(generic, context, {
       ...DAEMON_DIRECTORY_SETTINGS,
       ...EC_CHECK_SETTINGS,
+      ...LDAP_CHECK_SETTINGS,
       ...S3_CHECK_SETTINGS,
     });
     const { config, user, defaultFs, credentials } = client;
@@ -97,6 +99,7 @@ export const doctorCommand = createCommand('rfs doctor', async (args, context) =
       ...(await checkReplicaTrash(new DfsAdminClient(generic, context), systemClock)),
       ...(await checkErasureCoding(new DfsAdminClient(generic, context), config, systemClock)),
       ...(await checkCaching(new DfsAdminClient(generic, context), systemClock)),
+      ...(await checkLdap(new DfsAdminClient(generic, context), config, systemClock)),
       ...(await checkKms(new DfsAdminClient(generic, context), client, systemClock)),
       ...(
         await Promise.all(
