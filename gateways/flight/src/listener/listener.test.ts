@@ -2,9 +2,13 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 
-/** Opens the port, and connects when only two file descriptors are left: for the connection and one more. */
+/**
+ * Opens the port, connects, and uses up all file descriptors just before the Flight process is started. If that came before the
+ * accept, another thread could take the last descriptor, and libuv would close the connection without an event.
+ */
 const PROGRAM = `
-  import { closeSync, openSync } from 'node:fs';
+  import { subscribe } from 'node:diagnostics_channel';
+  import { openSync } from 'node:fs';
   import { connect } from 'node:net';
   import { FlightListener } from ${JSON.stringify(new URL('./listener.js', import.meta.url).href)};
   let report = () => undefined;
@@ -13,10 +17,7 @@ const PROGRAM = `
   const listener = await FlightListener.open({ host: '127.0.0.1', port: 0 }, { withPrefix: () => [] }, log);
   const client = connect(listener.address.port, '127.0.0.1');
   client.on('error', () => undefined);
-  const files = [];
-  try { for (;;) files.push(openSync('/dev/null')); } catch {}
-  closeSync(files.pop());
-  closeSync(files.pop());
+  subscribe('child_process', () => { try { for (;;) openSync('/dev/null'); } catch {} });
   console.log(await error);
   process.exit();
 `;
