@@ -14,14 +14,14 @@ import {
   statusMessageFindings,
   storeMismatchFindings,
   unreachableNamenodeFinding,
-} from './cluster.js';
-import { ecPolicyFinding } from './erasure-coding.js';
-import { checkDatanodeHostNames, checkHostNames, type NetworkProbe } from './host-names.js';
+} from './cluster/cluster.js';
+import { runningReleasesFinding } from './daemons/releases.js';
 import { doctorCommand } from './index.js';
-import { checkMachine, checkOpenFileLimit, DAEMON_DIRECTORY_SETTINGS } from './machine.js';
-import { runningReleasesFinding } from './releases.js';
-import { replicaTrashFindings } from './replica-trash.js';
-import { checkSettings } from './settings.js';
+import { checkDatanodeHostNames, checkHostNames, type NetworkProbe } from './local/host-names.js';
+import { checkMachine, checkOpenFileLimit, DAEMON_DIRECTORY_SETTINGS } from './local/machine.js';
+import { checkSettings } from './local/settings.js';
+import { ecPolicyFinding } from './storage/erasure-coding.js';
+import { replicaTrashFindings } from './storage/replica-trash.js';
 
 const levels = (found: readonly DoctorFinding[]): readonly string[] => found.map(({ level }) => level);
 

@@ -14,17 +14,17 @@ import {
   type OptionTable,
   securityOptions,
 } from '@rfs/base/config';
-import type { CommandContext, Feature } from '../../contract/index.js';
+import type { CommandContext, Feature } from '../../../contract/index.js';
 import {
   adviceFinding,
   type DoctorFinding,
   errorFinding,
   okFinding,
   settingsOfFeatures,
-} from '../../contract/index.js';
-import { namenodeSettings } from '../../daemon/index.js';
-import { clientConfig, type GenericOptions } from '../../hadoop/index.js';
-import { isReadable } from './kerberos.js';
+} from '../../../contract/index.js';
+import { namenodeSettings } from '../../../daemon/index.js';
+import { clientConfig, type GenericOptions } from '../../../hadoop/index.js';
+import { isReadable } from '../security/kerberos.js';
 
 /**
  * The components that read settings. Each refuses to start with invalid or contradictory values. A client configuration

@@ -1,16 +1,16 @@
 import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
-import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
-import type { DfsAdminClient } from '../dfsadmin/index.js';
+import { adviceFinding, type DoctorFinding, inconclusiveFinding, okFinding } from '../../../contract/index.js';
+import type { DfsAdminClient } from '../../dfsadmin/index.js';
 import {
   type DaemonReleases,
   fetchRaftGroupStatus,
   groupDaemonsByRelease,
   type RaftGroupAdminClient,
   type RaftGroupStatus,
-} from '../haadmin/index.js';
-import { storeIntegrityFindings } from './integrity.js';
-import { runAdminCheck } from './probes.js';
+} from '../../haadmin/index.js';
+import { runAdminCheck } from '../probes.js';
+import { storeIntegrityFindings } from '../storage/integrity.js';
 
 /**
  * Asks the members of all nameservices for their releases and their last verification, and closes `admin`.

@@ -8,9 +8,9 @@ import {
   errorFinding,
   inconclusiveFinding,
   okFinding,
-} from '../../contract/index.js';
-import type { ClientConfig } from '../../hadoop/index.js';
-import { errorFirstLine, withProbeTimeout } from './probes.js';
+} from '../../../contract/index.js';
+import type { ClientConfig } from '../../../hadoop/index.js';
+import { errorFirstLine, withProbeTimeout } from '../probes.js';
 
 /**
  * The latency from which a change counts as slow. On a local network a change takes a few ms, but the first call also

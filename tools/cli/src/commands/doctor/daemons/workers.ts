@@ -1,7 +1,7 @@
 import type { HttpClient } from '@rfs/client/http';
-import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../../contract/index.js';
+import { fetchLiveDatanodePorts } from '../cluster/cluster.js';
 import { missingAddonFindings } from './addon.js';
-import { fetchLiveDatanodePorts } from './cluster.js';
 import { fetchMetrics, sumOfMetric } from './metrics-page.js';
 
 const MAX_DATANODES = 200;

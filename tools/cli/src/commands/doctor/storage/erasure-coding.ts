@@ -2,9 +2,9 @@ import { type Config, namenodeOptions } from '@rfs/base/config';
 import type { Clock } from '@rfs/base/env';
 import { ecPolicyFromProto } from '@rfs/protocol/erasure-coding';
 import { type ECTopologyVerifierResultProto, ErasureCodingPolicyState as State } from '@rfs/protocol/messages';
-import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
-import type { DfsAdminClient } from '../dfsadmin/index.js';
-import { runAdminCheck } from './probes.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../../contract/index.js';
+import type { DfsAdminClient } from '../../dfsadmin/index.js';
+import { runAdminCheck } from '../probes.js';
 
 /** The settings that are read here. */
 export const EC_CHECK_SETTINGS = { defaultEcPolicy: namenodeOptions.defaultEcPolicy };

@@ -10,8 +10,8 @@ import {
   errorFinding,
   inconclusiveFinding,
   okFinding,
-} from '../../contract/index.js';
-import { errorFirstLine, pickDatanodesToProbe, withProbeTimeout } from './probes.js';
+} from '../../../contract/index.js';
+import { errorFirstLine, pickDatanodesToProbe, withProbeTimeout } from '../probes.js';
 
 const BLOCK_BYTES = 4096;
 const NEXT = "Check that this machine and the other datanodes can reach the datanode's data port, and check its log.";

@@ -1,7 +1,7 @@
 import { formatAddress, isWildcardAddress } from '@rfs/base/address';
 import { type Config, s3Options } from '@rfs/base/config';
 import { describeFetchError, type HttpClient } from '@rfs/client/http';
-import { type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
+import { type DoctorFinding, errorFinding, okFinding } from '../../../contract/index.js';
 import { fetchWorkerFindings, summarizeWorkerFindings } from './workers.js';
 
 const TIMEOUT_MS = 5000;

@@ -2,10 +2,10 @@ import type { Clock } from '@rfs/base/env';
 import { formatWithBinaryPrefix } from '@rfs/base/java-text';
 import { quoteShellWord } from '@rfs/base/text';
 import { type CachePoolEntryProto, DatanodeReportTypeProto } from '@rfs/protocol/messages';
-import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
-import { allCachePools } from '../caching/index.js';
-import type { DfsAdminClient } from '../dfsadmin/index.js';
-import { runAdminCheck } from './probes.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../../contract/index.js';
+import { allCachePools } from '../../caching/index.js';
+import type { DfsAdminClient } from '../../dfsadmin/index.js';
+import { runAdminCheck } from '../probes.js';
 
 const SEE_STATS = 'See rfs cacheadmin -listDirectives -stats';
 

@@ -3,9 +3,9 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { KmsClient } from '@rfs/client/kms';
 import type { EncryptionZoneProto } from '@rfs/protocol/messages';
-import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
-import type { ClientConfig } from '../../hadoop/index.js';
-import type { DfsAdminClient } from '../dfsadmin/index.js';
+import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../../contract/index.js';
+import type { ClientConfig } from '../../../hadoop/index.js';
+import type { DfsAdminClient } from '../../dfsadmin/index.js';
 
 const TIMEOUT_MS = 5000;
 const PATH = clientOptions.keyProviderPath.key;

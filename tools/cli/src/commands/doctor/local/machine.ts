@@ -5,7 +5,7 @@ import { pushAll } from '@rfs/base/collections';
 import { type Config, datanodeOptions, namenodeOptions, temporaryDefaultDirectories } from '@rfs/base/config';
 import { diskSpace, socketPathProblem } from '@rfs/base/disk';
 import type { Clock } from '@rfs/base/env';
-import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../../contract/index.js';
 
 /** A datanode with many readers and writers needs a descriptor for each connection and two for each block. */
 const ENOUGH_FILES = 65_536;

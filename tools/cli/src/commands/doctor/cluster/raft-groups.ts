@@ -1,7 +1,7 @@
 import { FailureError } from '@rfs/base/failure';
 import { describeGroupIncarnation } from '@rfs/namenode/consensus/peers';
-import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
-import type { RaftGroupAdminClient, RaftGroupDescription } from '../haadmin/index.js';
+import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../../contract/index.js';
+import type { RaftGroupAdminClient, RaftGroupDescription } from '../../haadmin/index.js';
 
 const REJOIN =
   'Choose the group to keep, and stop the members of the others now. Move their name directories away except ' +

@@ -12,8 +12,8 @@ import {
   usesKerberos,
 } from '@rfs/protocol/kerberos';
 import { callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
-import { type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
-import type { ClientConfig } from '../../hadoop/index.js';
+import { type DoctorFinding, errorFinding, okFinding } from '../../../contract/index.js';
+import type { ClientConfig } from '../../../hadoop/index.js';
 
 const TIMEOUT_MS = 5000;
 const SEE_GUIDE = 'See docs/secure/kerberos.md.';

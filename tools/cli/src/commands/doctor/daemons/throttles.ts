@@ -2,7 +2,7 @@ import { FailureError } from '@rfs/base/failure';
 import { quoteShellWord } from '@rfs/base/text';
 import { fetchConsoleApiJson, type NamenodeHttpContext } from '@rfs/client/http';
 import type { TopActivityReport } from '@rfs/namenode/endpoints';
-import { adviceFinding, type DoctorFinding, inconclusiveFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, inconclusiveFinding } from '../../../contract/index.js';
 
 /** Lists the throttled users, because a throttle stays until an operator removes it. */
 export async function checkThrottles(client: NamenodeHttpContext): Promise<readonly DoctorFinding[]> {

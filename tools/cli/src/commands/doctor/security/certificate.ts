@@ -4,7 +4,7 @@ import { isIP } from 'node:net';
 import { type Address, formatAddress } from '@rfs/base/address';
 import { connectTls } from '@rfs/base/network';
 import { CERTIFICATE_WARNING_MS, type CertificateWatcher, findAuthority } from '@rfs/base/tls';
-import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../../contract/index.js';
 
 const DAY_MS = 86_400_000;
 const TIMEOUT_MS = 3000;

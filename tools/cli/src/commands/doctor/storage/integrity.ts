@@ -1,6 +1,6 @@
-import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
-import { formatBytesWithUnit as sizeText } from '../dfsadmin/text/datanode-text.js';
-import { formatLastScrubAge, type RaftMemberStatus } from '../haadmin/index.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../../contract/index.js';
+import { formatBytesWithUnit as sizeText } from '../../dfsadmin/text/datanode-text.js';
+import { formatLastScrubAge, type RaftMemberStatus } from '../../haadmin/index.js';
 
 /** The process and the block map need the rest of the memory. */
 const CACHEABLE_SHARE = 0.75;

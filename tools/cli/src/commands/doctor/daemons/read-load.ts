@@ -1,7 +1,7 @@
 import { type Clock, pause } from '@rfs/base/env';
 import { configuredHttpAddresses, type HttpClient } from '@rfs/client/http';
 import { WORKER_METHODS } from '@rfs/namenode/workers';
-import { adviceFinding, type DoctorFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding } from '../../../contract/index.js';
 import { fetchMetrics, sumOfMetric } from './metrics-page.js';
 
 const SAMPLE_MS = 1000;

@@ -1,7 +1,7 @@
 import type { Clock } from '@rfs/base/env';
-import { adviceFinding, type DoctorFinding, okFinding } from '../../contract/index.js';
-import { type DfsAdminClient, queryReplicaTrash, type ReplicaTrashResponse } from '../dfsadmin/index.js';
-import { runAdminCheck } from './probes.js';
+import { adviceFinding, type DoctorFinding, okFinding } from '../../../contract/index.js';
+import { type DfsAdminClient, queryReplicaTrash, type ReplicaTrashResponse } from '../../dfsadmin/index.js';
+import { runAdminCheck } from '../probes.js';
 
 const SEE_STATUS = 'See rfs dfsadmin -replicaTrash status';
 

@@ -1,8 +1,8 @@
 import { type Clock, pause } from '@rfs/base/env';
 import { RfsMoveStateProto, type RfsFederationStatusResponseProto as Status } from '@rfs/protocol/messages';
-import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
-import type { DfsAdminClient } from '../dfsadmin/index.js';
-import { runAdminCheck } from './probes.js';
+import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../../contract/index.js';
+import type { DfsAdminClient } from '../../dfsadmin/index.js';
+import { runAdminCheck } from '../probes.js';
 
 /**
  * The delay before the second status query. A frozen path or an outdated mount table is normal for a moment, because

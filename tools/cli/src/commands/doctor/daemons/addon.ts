@@ -1,4 +1,4 @@
-import { adviceFinding, type DoctorFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding } from '../../../contract/index.js';
 
 /**
  * One finding for all datanodes that run without the native addon, because they usually have one cause.

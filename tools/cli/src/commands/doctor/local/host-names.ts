@@ -3,7 +3,7 @@ import { type Address, formatAddress, isIpAddress, isLoopback, requireAddress } 
 import type { Clock } from '@rfs/base/env';
 import { connectTcp, resolveUncached } from '@rfs/base/network';
 import type { DatanodeJson } from '@rfs/namenode/endpoints';
-import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../contract/index.js';
+import { adviceFinding, type DoctorFinding, errorFinding, okFinding } from '../../../contract/index.js';
 
 /**
  * The duration from which a lookup counts as slow. A name server responds in milliseconds, and the C library waits for

@@ -12,10 +12,10 @@ import {
   errorFinding,
   inconclusiveFinding,
   okFinding,
-} from '../../contract/index.js';
-import { formatAge } from '../../text/index.js';
-import { formatBytesWithUnit as sizeText } from '../dfsadmin/text/datanode-text.js';
-import type { HttpsPort } from './certificate.js';
+} from '../../../contract/index.js';
+import { formatAge } from '../../../text/index.js';
+import { formatBytesWithUnit as sizeText } from '../../dfsadmin/text/datanode-text.js';
+import type { HttpsPort } from '../security/certificate.js';
 import { REMEDIES_BY_STATUS_KIND } from './remedies.js';
 
 const TIMEOUT_MS = 3000;

@@ -4,9 +4,9 @@ import type { Clock } from '@rfs/base/env';
 import { FailureError } from '@rfs/base/failure';
 import { isRefusal } from '@rfs/protocol/exceptions';
 import { protocols } from '@rfs/protocol/rpc';
-import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../contract/index.js';
-import type { DfsAdminClient } from '../dfsadmin/index.js';
-import { errorFirstLine, withProbeTimeout } from './probes.js';
+import { type DoctorFinding, errorFinding, inconclusiveFinding, okFinding } from '../../../contract/index.js';
+import type { DfsAdminClient } from '../../dfsadmin/index.js';
+import { errorFirstLine, withProbeTimeout } from '../probes.js';
 
 export const LDAP_CHECK_SETTINGS = { groupMapping: userAndGroupOptions.groupMapping };
 
