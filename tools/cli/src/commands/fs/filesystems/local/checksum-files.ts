@@ -1,5 +1,6 @@
 // The files `.NAME.crc` that Hadoop keeps beside local files. Other content under such a name is a user's file.
 
+import { lstatSync } from 'node:fs';
 import { lstat, open, rm } from 'node:fs/promises';
 import { catchFileNotFound } from '@rfs/base/disk';
 import { baseName, joinPath, parentOf } from '../../model/path.js';
@@ -17,7 +18,7 @@ export async function hasChecksumFile(path: string): Promise<boolean> {
   const checksums = checksumPath(path);
   if (Buffer.byteLength(baseName(checksums)) > MAX_NAME_BYTES) return false;
   return on(checksums, async () => {
-    if (!(await catchFileNotFound(lstat(checksums), undefined))?.isFile()) return false;
+    if (!lstatSync(checksums, { throwIfNoEntry: false })?.isFile()) return false;
     const file = await open(checksums);
     const { buffer } = await file
       .read({ buffer: Buffer.alloc(CHECKSUM_FILE_MAGIC.length, 1) })

@@ -23,7 +23,7 @@ export function translateLocalFsError(error: unknown, path: string): unknown {
 }
 
 /** Runs a call on a local path, and translates its error. */
-export async function on<T>(path: string, work: () => Promise<T>): Promise<T> {
+export async function on<T>(path: string, work: () => T | Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {

@@ -1,12 +1,11 @@
 import { isUtf8 } from 'node:buffer';
-import type { Stats } from 'node:fs';
+import { lstatSync, mkdirSync, renameSync, type Stats, statSync } from 'node:fs';
 import {
   access,
   chmod,
   chown,
   constants,
   lstat,
-  mkdir,
   open,
   opendir,
   realpath,
@@ -35,13 +34,18 @@ import type {
 } from '../contract.js';
 import { copyLocalAccessRights } from './access-rights.js';
 import { checksumPath, hasChecksumFile, isChecksumFile, removeChecksumFile } from './checksum-files.js';
-import { on, translateLocalFsError } from './errors.js';
+import { on } from './errors.js';
 import { ChecksumFile, LocalFileSink, LocalFileSource } from './streams.js';
 
 /** The block size that Hadoop's local filesystem reports (fs.local.block.size). */
 const BLOCK_BYTES = 32 * 1024 * 1024;
 
-/** The filesystem of this machine. Checksum files (`.name.crc`) are hidden, as in Hadoop. */
+/**
+ * The filesystem of this machine. Checksum files (`.name.crc`) are hidden, as in Hadoop.
+ *
+ * PERF: the calls on names that each copied file needs are synchronous, because waking a thread of the pool costs many
+ * times as much as they do. Opening, reading and writing can wait for a disk or a pipe, and stay asynchronous.
+ */
 export class LocalShellFileSystem implements ShellFileSystem {
   readonly scheme = 'file';
   readonly authority = '';
@@ -54,12 +58,10 @@ export class LocalShellFileSystem implements ShellFileSystem {
   }
 
   async status(path: string): Promise<ShellFileStatus | undefined> {
-    try {
-      return statusOf(path, await stat(path));
-    } catch (error) {
-      if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      throw translateLocalFsError(error, path);
-    }
+    // Unlike `statSync` with this option, `lstatSync` still throws if a parent is not a directory.
+    const options = { throwIfNoEntry: false, bigint: false } as const;
+    const stats = await on(path, () => lstatSync(path, options) && statSync(path, options));
+    return stats && statusOf(path, stats);
   }
 
   async *list(path: string): AsyncGenerator<ShellFileStatus, void> {
@@ -152,7 +154,7 @@ export class LocalShellFileSystem implements ShellFileSystem {
 
   async create(path: string, { overwrite, mode, durable = false, writeChecksum }: CreateOptions): Promise<ByteSink> {
     const parent = parentOf(path);
-    if (parent !== undefined) await on(parent, () => mkdir(parent, { recursive: true }));
+    if (parent !== undefined) await on(parent, () => mkdirSync(parent, { recursive: true }));
     const file = await on(path, () => open(path, overwrite ? 'w' : 'wx', mode));
     if (!writeChecksum) {
       await removeChecksumFile(path);
@@ -166,7 +168,7 @@ export class LocalShellFileSystem implements ShellFileSystem {
   }
 
   async mkdirs(path: string): Promise<boolean> {
-    await on(path, () => mkdir(path, { recursive: true }));
+    await on(path, () => mkdirSync(path, { recursive: true }));
     return true;
   }
 
@@ -184,7 +186,7 @@ export class LocalShellFileSystem implements ShellFileSystem {
   async rename(from: string, to: string): Promise<boolean> {
     const target = await this.status(to);
     const into = target?.kind === 'directory' ? joinPath(to, baseName(from)) : to;
-    await on(from, () => rename(from, into));
+    await on(from, () => renameSync(from, into));
     if (await hasChecksumFile(from)) await rename(checksumPath(from), checksumPath(into));
     return true;
   }
