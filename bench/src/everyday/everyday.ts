@@ -25,8 +25,11 @@ type InterfaceName = (typeof INTERFACES)[number];
 
 const options = parseOptions({
   interfaces: option.list(INTERFACES.join(), oneOf(INTERFACES)),
-  /** The number of files in each tree. A tree of one file has `megabytes`, and the others have files of 4 KB. */
-  files: option.list('2000,20000,1', (text) => parseNumber(text)),
+  /**
+   * The number of files in each tree. A tree of one file has `megabytes`, and the others have files of 4 KB. A number
+   * that is repeated adds a round to its rows.
+   */
+  files: option.list('2000,20000,2000,1', (text) => parseNumber(text)),
   megabytes: option.number(512),
   /** With `yes`, a snapshot follows the upload and the copy. */
   snapshots: option.list('no,yes', oneOf(['no', 'yes'])),
@@ -93,10 +96,14 @@ async function compare(sides: readonly Side[], scratch: string): Promise<void> {
   for (const [side] of Map.groupBy(sides, ({ fs }) => fs).values()) await measure(side as Side, warmUp, false);
   const shells = new Comparison('the shells, s', ['apache', 'shell']);
   const rows = new Map<string, number[][]>();
-  for (const fileCount of options.files) {
-    const tree = makeTree(join(scratch, `tree-${fileCount}`), fileCount);
-    for (const hasSnapshots of options.snapshots.map((answer) => answer === 'yes')) {
-      for (const side of Array.from({ length: options.rounds }, () => sides).flat()) {
+  const made = new Map<number, Tree>();
+  const trees = options.files.map((count) =>
+    made.getOrInsertComputed(count, () => makeTree(join(scratch, `tree-${count}`), count)),
+  );
+  for (const hasSnapshots of options.snapshots.map((answer) => answer === 'yes')) {
+    for (const side of Array.from({ length: options.rounds }, () => sides).flat()) {
+      // The sizes of an interface follow each other, because the speed of a machine drifts.
+      for (const tree of trees) {
         for (const [operation, seconds] of await measure(side, tree, hasSnapshots)) {
           const row = `${tree.title}${hasSnapshots ? ', snapshots' : ''}: ${operation}`;
           process.stderr.write(`${side.name}, ${row}: ${seconds.toFixed(2)} s\n`);
