@@ -1,4 +1,4 @@
-/** `node tools/testing/dist/formats/main.js` writes the archives of this release (docs/reference/stability.md). */
+/** `node tools/testing/dist/formats/main.js` writes the archives of this release (docs/contributing/testing.md). */
 import assert from 'node:assert/strict';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
