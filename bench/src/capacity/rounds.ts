@@ -1,6 +1,5 @@
-import { readFileSync } from 'node:fs';
 import process from 'node:process';
-import { cpuMs, cpuSecondsByThread } from '../peers/index.js';
+import { cpuMs, cpuSecondsByThread, readThreadFile } from '../peers/index.js';
 import { formatFigure } from '../report/index.js';
 import type { CapacityCluster } from './clusters.js';
 import type { CapacityGenerator, CapacityResult } from './generator.js';
@@ -108,7 +107,7 @@ export async function warmUp(
 }
 
 function threadName(pid: number, id: number): string {
-  return readFileSync(`/proc/${pid}/task/${id}/comm`, 'utf8').trim();
+  return readThreadFile(pid, id, 'comm') ?? 'an ended thread';
 }
 
 function compilerSecondsOf(pid: number): number {

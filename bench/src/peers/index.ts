@@ -26,6 +26,7 @@ export {
   peakMemoryMb,
   pinToCores,
   pinToLoadCore,
+  readThreadFile,
   runProgram,
   sleep,
 } from './processes.js';

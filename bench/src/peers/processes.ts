@@ -130,11 +130,21 @@ export function cpuSecondsByThread(pid: number): Map<number, number> {
   // readdirSync would sort the names.
   const tasks = opendirSync(`/proc/${pid}/task`);
   for (let task = tasks.readSync(); task !== null; task = tasks.readSync()) {
-    seconds.set(
-      Number(task.name),
-      Number.parseInt(readFileSync(`/proc/${pid}/task/${task.name}/schedstat`, 'utf8'), 10) / 1e9,
-    );
+    const id = Number(task.name);
+    const times = readThreadFile(pid, id, 'schedstat');
+    if (times !== undefined) seconds.set(id, Number.parseInt(times, 10) / 1e9);
   }
   tasks.closeSync();
   return seconds;
+}
+
+/** A thread's file in /proc. Returns undefined if the thread has ended, as those of a JVM do at any time. */
+export function readThreadFile(pid: number, id: number, name: string): string | undefined {
+  try {
+    return readFileSync(`/proc/${pid}/task/${id}/${name}`, 'utf8').trim();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    if (code === 'ENOENT' || code === 'ESRCH') return undefined;
+    throw error;
+  }
 }
