@@ -16,13 +16,17 @@ import {
   sleep,
   withScratchDirectory,
 } from '../peers/index.js';
-import { markdownTable, median } from '../report/index.js';
+import { formatRounds, markdownTable, median } from '../report/index.js';
 
 /**
  * Does a group's CPU time for a new file grow with the number of groups? Each group makes the same number of files with one
  * block and three replicas. The datanodes decide with their real code who gets which report.
  */
-const options = parseOptions({ files: option.number(2000), groups: option.list('1,2,4,8', parseNumber) });
+const options = parseOptions({
+  files: option.number(2000),
+  groups: option.list('1,2,4,8', parseNumber),
+  rounds: option.number(3),
+});
 /** For each group and turn. */
 const FILES = options.files;
 const WARM_UP_TURNS = 3;
@@ -32,20 +36,30 @@ const REPLICAS = 3;
 const SETTLE_MS = 300;
 const IDLE_MS = 5000;
 const { username: user } = userInfo();
-
-const rows = [
-  [
-    'groups',
-    'cpu us for a file',
-    'without the idle time',
-    'idle, % of a core',
-    'reported replicas for a file, per group',
-  ],
+const TITLES = [
+  'groups',
+  'CPU µs for a file',
+  'without the idle time',
+  'idle, % of a core',
+  'reported replicas for a file, per group',
 ];
-for (const count of options.groups) {
-  process.stderr.write(`${count} groups\n`);
-  await withScratchDirectory('divided-reports', async (scratch) => {
-    const layout = ['--dir', join(scratch, 'cluster'), '--nameservices', `${count}`, '--datanodes', '0'];
+
+const rounds: number[][][] = options.groups.map(() => []);
+// The sizes take turns, because the speed of a machine drifts.
+for (let round = 0; round < options.rounds; round++) {
+  for (const [at, count] of options.groups.entries()) rounds[at]!.push(await measureNewCluster(count));
+}
+const rows = rounds.map((figures, at) => [
+  `${options.groups[at]}`,
+  ...TITLES.slice(1).map((_, column) => formatRounds(figures.map((round) => round[column]!))),
+]);
+process.stdout.write(markdownTable([TITLES, ...rows]));
+process.exit(0);
+
+function measureNewCluster(groupCount: number): Promise<number[]> {
+  process.stderr.write(`${groupCount} groups\n`);
+  return withScratchDirectory('divided-reports', async (scratch) => {
+    const layout = ['--dir', join(scratch, 'cluster'), '--nameservices', `${groupCount}`, '--datanodes', '0'];
     const { description, stop } = await rfsUp(layout, SERVER_AND_LOAD_CORES);
     const namenodes = description.namenodes as readonly QuorumDaemon[];
     const addresses = namenodes.map(({ rpc }) => rpc);
@@ -53,15 +67,13 @@ for (const count of options.groups) {
     try {
       const loads = await Promise.all(namenodes.map(mountPointOf));
       datanodes.push(...(await startFakeDatanodes(addresses, REPLICAS)));
-      rows.push([`${count}`, ...(await measure(namenodes, loads, datanodes))]);
+      return await measure(namenodes, loads, datanodes);
     } finally {
       for (const datanode of datanodes) datanode.stop();
       await stop();
     }
   });
 }
-process.stdout.write(markdownTable(rows));
-process.exit(0);
 
 /** Gives a group its directory, and returns clients that call it. */
 async function mountPointOf({ rpc }: QuorumDaemon, at: number): Promise<RpcLoadGenerator> {
@@ -80,7 +92,7 @@ async function measure(
   namenodes: readonly QuorumDaemon[],
   loads: readonly RpcLoadGenerator[],
   datanodes: readonly FakeDatanode[],
-): Promise<string[]> {
+): Promise<number[]> {
   const reported = () => datanodes.reduce((sum, { reportedReplicas }) => sum + reportedReplicas, 0);
   const usedMs = () => namenodes.map(({ pid }) => cpuMs(pid));
   /** What each group uses during `work`, and how long that takes. */
@@ -104,5 +116,5 @@ async function measure(
   const idle = await during(() => sleep(IDLE_MS));
   const idleShare = median(idle.cpuMs) / idle.tookMs;
   const costsMs = [median(busy.cpuMs), median(busy.cpuMs) - idleShare * busy.tookMs];
-  return [...costsMs.map((ms) => ((1000 * ms) / files).toFixed(0)), (100 * idleShare).toFixed(1), replicas.toFixed(1)];
+  return [...costsMs.map((ms) => (1000 * ms) / files), 100 * idleShare, replicas];
 }
