@@ -33,6 +33,13 @@ function loadCrc(): typeof tableDrivenCrc32c {
 
 /** A new BLAKE3 hasher. */
 export function createNativeBlake3(): BlakeHasher {
-  blake ??= (nativePackageRequire()('@napi-rs/blake-hash') as Blake).Blake3Hasher;
+  blake ??= loadBlake();
   return new blake() as BlakeHasher;
+}
+
+function loadBlake(): Blake['Blake3Hasher'] {
+  // The package identifies the C library with a diagnostic report. By default, that blocks the thread for a reverse DNS
+  // lookup of each open socket.
+  Object.assign(process.report, { excludeNetwork: true });
+  return (nativePackageRequire()('@napi-rs/blake-hash') as Blake).Blake3Hasher;
 }
