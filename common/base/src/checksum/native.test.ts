@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { createNativeBlake3 } from './native.js';
 
-test('loading the BLAKE3 package makes no DNS lookups for the open sockets', (context) => {
-  const excluded: unknown[] = [];
-  const { getReport } = process.report;
-  context.mock.method(process.report, 'getReport', () => {
-    excluded.push(Reflect.get(process.report, 'excludeNetwork'));
-    return getReport();
-  });
-  createNativeBlake3();
-  assert.deepEqual(excluded, [true]);
+test('loading the BLAKE3 package makes no DNS lookups for the open sockets', () => {
+  // Other tests of this process may have loaded the package already.
+  const script = `
+    const { getReport } = process.report;
+    process.report.getReport = () => (console.log('excluded:' + process.report.excludeNetwork), getReport());
+    (await import(process.argv[1])).createNativeBlake3();`;
+  const words = ['--input-type=module', '--eval', script, import.meta.resolve('./native.js')];
+  assert.equal(execFileSync(process.execPath, words, { encoding: 'utf8' }), 'excluded:true\n');
 });
