@@ -25,7 +25,7 @@ export const RelayRecord = {
   PROCEED: 6,
   /** Whole response frames. */
   RESPONSES: 7,
-  /** See `FlowControl.isPrivileged`. */
+  /** See `FlowControl.privilege`. */
   PRIVILEGED: 8,
   PAUSE: 9,
   RESUME: 10,

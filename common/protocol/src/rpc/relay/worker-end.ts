@@ -146,7 +146,7 @@ export class ConnectionRelay {
   }
 
   privilege(): void {
-    this.connection.flow.isPrivileged = true;
+    this.connection.flow.privilege();
   }
 
   setPaused(isPaused: boolean): void {

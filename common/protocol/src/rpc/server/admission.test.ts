@@ -27,16 +27,17 @@ const reports = {
 };
 
 /** Only `dn` may report, and the decision about `slow` waits in `undecided`. Calls of `concat` wait in `pending`. */
-async function serve(t: TestContext, limits: Partial<RpcLimits> = {}) {
+async function serve(t: TestContext, limits: Partial<RpcLimits> = {}, holdsReports = false) {
   const pending: RpcCall<object>[] = [];
   const undecided: { caller: ServiceCaller; done(refusal?: Failure): void }[] = [];
   const authorize = (caller: ServiceCaller, done: (refusal?: Failure) => void): void => {
     if (caller.user === 'slow') undecided.push({ caller, done });
     else done(caller.user === 'dn' ? undefined : failure('AuthorizationException', 'no datanode'));
   };
+  const blockReport = (call: RpcCall<object>): void => (holdsReports ? void pending.push(call) : call.reply({}));
   const table = new ProtocolTable()
     .add(protocols.client, { getFileInfo: (call) => call.reply({}), concat: (call) => void pending.push(call) })
-    .add(reports, withAuthorization<typeof reports.methods>({ authorize }, { blockReport: (call) => call.reply({}) }));
+    .add(reports, withAuthorization<typeof reports.methods>({ authorize }, { blockReport }));
   const clock = new VirtualClock();
   const server = await new Promise<RpcServer | Error>((done) =>
     RpcServer.listen({ host: '127.0.0.1', port: 0, table, clock, limits }, done),
@@ -103,6 +104,21 @@ test('a frame that only others may send is refused at its first bytes, and a den
 test('the limits on the memory of one user do not apply to datanodes', async (t) => {
   const { send } = await serve(t, { maxUnfinishedBytesPerUser: 1, maxCallBytesPerUser: 0 });
   assert.equal(await outcomeOf(send('dn', reportOf(new Array(100_000).fill(2 ** 30), []))), 'done');
+});
+
+test("the reports of datanodes do not count against a client with the datanodes' user name", async (t) => {
+  const limits = { maxUnfinishedBytesPerUser: 100_000, maxCallBytesPerUser: MIB };
+  const { server, open, deliver, pending } = await serve(t, limits, true);
+  const report = reportOf([], [Buffer.alloc(5 * MIB)]);
+  const datanode = await open('dn', report, report.subarray(0, 100));
+  const call = encodeGetFileInfoCall(1, 'x'.repeat(60_000));
+  const client = await open('dn', call.subarray(0, 100));
+  assert.equal(await outcomeOf(client.send(call.subarray(100))), 'done');
+  pending.pop()?.reply({});
+  await deliver(datanode, report.subarray(100));
+  await until(() => pending.length === 1);
+  const { callBytes, unfinishedBytes } = server.users.byUser.get('dn') ?? {};
+  assert.deepEqual([callBytes, unfinishedBytes], [0, 0]);
 });
 
 test('a request whose decoded form would be too large is refused, and the connection stays open', async (t) => {

@@ -133,7 +133,7 @@ export class ConnectionAuthorizer {
         connection.layerFailed(new MalformedBytes(message));
         return;
       }
-      connection.flow.isPrivileged ||= method.policy !== undefined;
+      if (method.policy !== undefined) connection.flow.privilege();
       accepted();
     };
     if (this.rights === undefined) decided(undefined);
@@ -147,7 +147,7 @@ export class ConnectionAuthorizer {
       (done) => rights.authorize(method, done),
       (denial) => {
         this.verdict = { denial };
-        if (denial === undefined) connection.flow.isPrivileged ||= method.policy !== undefined;
+        if (denial === undefined && method.policy !== undefined) connection.flow.privilege();
         if (denial?.isByAcl !== true) return;
         const { user, authMethod, clientAddress } = connection.identity;
         server.stats.authorizationFailures++;

@@ -236,7 +236,7 @@ export abstract class RpcConnection implements CallTransport, AuthorizedConnecti
     server.arrived(this, identity.realUser ?? identity.user);
     this.authorizer.logIn(identity, () => {
       flow.logIn(identity.user);
-      flow.isPrivileged = this.admission.secret !== undefined;
+      if (this.admission.secret !== undefined) flow.privilege();
       accepted?.();
     });
   }

@@ -42,16 +42,14 @@ export class FlowControl {
   inFlight = 0;
   /** The memory of requests that are not dispatched yet and of unread responses, as last reported to the server. */
   bufferedBytes = 0;
-  /**
-   * True for a member, a datanode or a superuser. The limits on one user's requests do not apply then, because all
-   * datanodes of a cluster are one user.
-   */
+  /** Only `privilege` sets it. */
   isPrivileged = false;
   private readonly server: FlowContext;
   private readonly wire: RpcSocket;
   private loads: UserLoads;
   private load: UserLoad;
-  /** This connection's shares of `load`. */
+  /** This connection's shares of `load`. A privileged one has only `unreadBytes` there. */
+  private callBytes = 0;
   private inputBytes = 0;
   private unreadBytes = 0;
   /** The part of `inputBytes` that belongs to a request that has not arrived completely. */
@@ -79,6 +77,17 @@ export class FlowControl {
     this.loads = this.server.users;
     this.load = this.loads.join(user);
     this.share(inputBytes, unreadBytes);
+  }
+
+  /**
+   * For a member, a datanode or a superuser. The memory of its requests no longer counts toward its user, because all
+   * datanodes of a cluster are one user, who may also be a client.
+   */
+  privilege(): void {
+    if (this.isPrivileged) return;
+    this.isPrivileged = true;
+    this.load.callBytes -= this.callBytes;
+    this.load.unfinishedBytes -= this.inputBytes;
   }
 
   /** The connection has closed. Its calls count until they end. */
@@ -130,7 +139,7 @@ export class FlowControl {
   callBegan(requestBytes: number): void {
     const { load } = this;
     const { limits } = this.server;
-    load.callBytes += CALL_BYTES + requestBytes;
+    this.addCallBytes(CALL_BYTES + requestBytes);
     if (++this.inFlight >= limits.maxCallsPerConnection) this.pause(PAUSED_BY_CALLS);
     if (++load.calls >= limits.maxCallsPerUser) this.pause(PAUSED_BY_CALLS);
     if (++this.callsThisIteration >= limits.maxCallsPerIteration) this.pause(PAUSED_BY_ITERATION_LIMIT);
@@ -140,7 +149,7 @@ export class FlowControl {
     const { load } = this;
     this.inFlight--;
     load.calls--;
-    load.callBytes -= CALL_BYTES + requestBytes;
+    this.addCallBytes(-CALL_BYTES - requestBytes);
     this.loads.forgetIfIdle(load);
     if (this.pauses === 0) return;
     const { maxCallsPerConnection, maxCallsPerUser } = this.server.limits;
@@ -200,8 +209,13 @@ export class FlowControl {
     this.pauses = 0;
   }
 
+  private addCallBytes(bytes: number): void {
+    this.callBytes += bytes;
+    if (!this.isPrivileged) this.load.callBytes += bytes;
+  }
+
   private share(inputBytes: number, unreadBytes: number): void {
-    this.load.unfinishedBytes += inputBytes - this.inputBytes;
+    if (!this.isPrivileged) this.load.unfinishedBytes += inputBytes - this.inputBytes;
     this.load.unreadBytes += unreadBytes - this.unreadBytes;
     this.inputBytes = inputBytes;
     this.unreadBytes = unreadBytes;
