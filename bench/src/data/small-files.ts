@@ -1,5 +1,4 @@
 import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { option, parseOptions } from '../options/index.js';
@@ -8,6 +7,7 @@ import {
   cpuMs,
   cpuSecondsByThread,
   hadoopClassPath,
+  readThreadFile,
   runProgram,
   SERVER_AND_LOAD_CORES,
   withAllSystemsRunning,
@@ -120,5 +120,5 @@ async function measure(peer: BenchmarkedSystem, operation: Operation, client: Cl
 function kindOf(pid: number, id: number, position: number): (typeof THREAD_KINDS)[number] {
   if (id === pid) return 'main thread';
   if (position <= V8_THREADS) return 'V8';
-  return readFileSync(`/proc/${pid}/task/${id}/wchan`, 'utf8').includes('futex') ? 'thread pool' : 'workers';
+  return readThreadFile(pid, id, 'wchan')?.includes('futex') ? 'thread pool' : 'workers';
 }

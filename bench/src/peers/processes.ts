@@ -2,6 +2,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { opendirSync, openSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import process from 'node:process';
+import { hasErrorCode } from '@rfs/base/disk';
 import { LOAD_GENERATOR_CORE } from './peer.js';
 
 const POLL_MS = 50;
@@ -143,8 +144,7 @@ export function readThreadFile(pid: number, id: number, name: string): string | 
   try {
     return readFileSync(`/proc/${pid}/task/${id}/${name}`, 'utf8').trim();
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    if (code === 'ENOENT' || code === 'ESRCH') return undefined;
+    if (hasErrorCode(error, 'ENOENT') || hasErrorCode(error, 'ESRCH')) return undefined;
     throw error;
   }
 }
