@@ -3,17 +3,19 @@
 set -eu
 usage() {
   cat << END
-Usage: restore.sh [-n NAMESPACE] [--yes] RELEASE [FILE]
+Usage: restore.sh [-n NAMESPACE] [--yes] [--keep-credentials] RELEASE [FILE]
 
 Stops all namenodes, and restores the newest backup on any of their volumes, or the local FILE. All changes since that backup are
 lost. It lists them and asks first, unless --yes is given. Then it starts the namenodes, and restarts the other daemons.
+The restore revokes all tokens and S3 keys. With --keep-credentials they stay valid, also those that were revoked after the backup.
 END
 }
-namespace='' yes=''
+namespace='' yes='' keep=''
 while [ $# -gt 0 ]; do
   case $1 in
     -n) namespace=$2; shift ;;
     --yes) yes=y ;;
+    --keep-credentials) keep=$1 ;;
     -h | --help) usage; exit 0 ;;
     -*) usage >&2; exit 2 ;;
     *) break ;;
@@ -94,12 +96,13 @@ for group in $groups; do
       echo "$group-$number cannot list the changes since the backup."
   done | awk '!printed[$0]++'
 done
+[ -n "$keep" ] || echo "The restore revokes all tokens and S3 keys, because --keep-credentials was not given."
 [ -n "$yes" ] || { printf 'Restore this backup? [y/N] '; read -r yes; }
 [ "$yes" = y ] || fail "nothing was changed"
 
 changed=y
 for group in $groups; do
-  at "$group-0" /scripts/namenode.sh restore --overwrite /tmp/restore.backup < /dev/null > /dev/null
+  at "$group-0" /scripts/namenode.sh restore --overwrite ${keep:+"$keep"} /tmp/restore.backup < /dev/null > /dev/null
   # The others join the restored member with empty directories. Their old ones stay until the next restore.
   for number in $numbers; do
     [ "$number" = 0 ] || at "$group-$number" sh -c '[ ! -e /data/name ] || { rm -rf /data/name.old && mv /data/name /data/name.old; }' < /dev/null

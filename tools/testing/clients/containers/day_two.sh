@@ -237,7 +237,10 @@ crashed_node() {
 restore() {
   k exec rfs-namenode-2 -- rfs backup /backups/newest.backup > /dev/null
   admin fs -mkdir /after
-  sh "$chart/restore.sh" -n "$namespace" --yes rfs > "$work/reported" 2>&1 || wrong "the restore: $(tail -n 20 "$work/reported")"
+  # The clients keep running with their token.
+  local flags=(--yes); [ "$mode" = open ] || flags+=(--keep-credentials)
+  sh "$chart/restore.sh" -n "$namespace" "${flags[@]}" rfs > "$work/reported" 2>&1 || wrong "the restore: $(tail -n 20 "$work/reported")"
+  same "$(grep -c 'revokes all tokens' "$work/reported")" "$([ "$mode" = open ] && echo 1 || echo 0)" "the restore says whether it revokes tokens"
   grep 'newest.backup of rfs-namenode-2' "$work/reported" > /dev/null || wrong "another backup was restored: $(head "$work/reported")"
   wait_for slowly says 'Live datanodes \(3\)' admin dfsadmin -report
   wait_for slowly says '[Rr]ecovery point' admin restore --report || wrong "the report: $(cat "$work/says")"
