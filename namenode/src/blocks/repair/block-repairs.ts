@@ -244,7 +244,9 @@ export class BlockRepairs {
 
   private enter(slot: number, state: RepairState): void {
     if (state === QUEUED) this.queues.enqueue(slot, this.laneOf(slot));
-    if (state === this.states.of(slot)) return;
+    const before = this.states.of(slot);
+    if (state === before) return;
+    if (state === COPYING || before === COPYING) this.queues.setCopying(slot, state === COPYING);
     this.states.enter(slot, state);
     if (!isUnderRepair(state)) this.failures.forget(slot);
   }

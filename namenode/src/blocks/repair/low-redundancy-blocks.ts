@@ -4,6 +4,8 @@ import { SlotRing } from '../map/slot-collections.js';
 
 const WORKED_LEVELS = 4;
 const LEVEL_SHIFT = 4;
+/** The counter after those of the priorities. */
+const COPYING = 6;
 
 /** Each priority has a queue for each lane, so that no block waits behind those that fail or cannot be placed. */
 export const RepairLane = { NORMAL: 0, FAILING: 1, UNPLACEABLE: 2 } as const;
@@ -18,9 +20,9 @@ export const LOW_REDUNDANCY_QUEUE_COUNT = REPAIR_LANE_COUNT * WORKED_LEVELS;
  * dropped when they are taken out.
  */
 export class LowRedundancyBlocks {
-  private readonly counts = new Int32Array(6);
+  private readonly counts = new Int32Array(COPYING + 1);
   /** Like `counts`, but only for block groups. */
-  private readonly groupCounts = new Int32Array(6);
+  private readonly groupCounts = new Int32Array(COPYING + 1);
   private readonly map: BlockMap;
   private readonly rings: SlotRing[] = [];
 
@@ -37,10 +39,14 @@ export class LowRedundancyBlocks {
     const bits = this.map.queuesOf(slot);
     const before = (bits >>> LEVEL_SHIFT) - 1;
     if (before === level) return;
-    recount(this.counts, before, level);
-    if (this.map.isGroup(slot)) recount(this.groupCounts, before, level);
+    this.recount(slot, before, level);
     const rings = bits & ((1 << LEVEL_SHIFT) - 1);
     this.map.setQueues(slot, rings | ((level + 1) << LEVEL_SHIFT));
+  }
+
+  /** Counts the beginning or the end of the time in which all that a block lacks is being copied. It has no priority then. */
+  setCopying(slot: number, isCopying: boolean): void {
+    this.recount(slot, isCopying ? -1 : COPYING, isCopying ? COPYING : -1);
   }
 
   /** Adds the slot to the end of a queue for its priority, unless it is already in one. */
@@ -66,16 +72,24 @@ export class LowRedundancyBlocks {
     return (bits >>> LEVEL_SHIFT) - 1 === level ? slot : -1;
   }
 
-  /** The counters of all blocks, or of the block groups. Missing blocks have no low redundancy (getLowRedundancyBlocks). */
+  /**
+   * The counters of all blocks, or of the block groups. Missing blocks have no low redundancy (getLowRedundancyBlocks).
+   * Unlike in HDFS, a block counts until its copies have arrived, because operators stop the next machine at 0.
+   */
   totals(of: 'all' | 'groups') {
     const counts = of === 'all' ? this.counts : this.groupCounts;
     const missingBlocksReplicationOne = counts[ReconstructionPriority.MISSING_REPLICATION_ONE]!;
     return {
-      lowRedundancyBlocks: counts.subarray(0, WORKED_LEVELS).reduce((sum, count) => sum + count),
+      lowRedundancyBlocks: counts.subarray(0, WORKED_LEVELS).reduce((sum, count) => sum + count, counts[COPYING]!),
       highestPriorityLowRedundancyBlocks: counts[ReconstructionPriority.HIGHEST]!,
       missingBlocks: counts[ReconstructionPriority.MISSING]! + missingBlocksReplicationOne,
       missingBlocksReplicationOne,
     };
+  }
+
+  private recount(slot: number, before: number, after: number): void {
+    recount(this.counts, before, after);
+    if (this.map.isGroup(slot)) recount(this.groupCounts, before, after);
   }
 }
 

@@ -76,9 +76,10 @@ test('a block that is only on one rack gets a replica on another one, and then i
   assert.ok(copy !== undefined && others.length === 0);
   const target = testDatanodeIndexOf((copy.to[0] as DatanodeStorageInfo).datanode);
   assert.equal(target % 2, 1);
-  assert.equal(cluster.blocks.stats(cluster.nowMs).lowRedundancyBlocks, 0);
+  assert.equal(cluster.blocks.stats(cluster.nowMs).lowRedundancyBlocks, 1, 'it counts until its copy has arrived');
   cluster.received(1, 1001, 100, target);
   cluster.advance(1);
+  assert.equal(cluster.blocks.stats(cluster.nowMs).lowRedundancyBlocks, 0);
   const gone = deletions(cluster.heartbeats());
   assert.equal(gone.length, 1);
   assert.equal((gone[0] as number) % 2, 0);
