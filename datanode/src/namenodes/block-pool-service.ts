@@ -32,6 +32,7 @@ import {
   type ReplicaChangeListener,
   type ReplicaStore,
   type ReplicaView,
+  restoreReplicasFromTrash,
   stateBeforeRecovery,
   type Volume,
 } from '../store/index.js';
@@ -52,6 +53,8 @@ interface Nameservice {
    * ignored.
    */
   isSplit: boolean;
+  /** The incarnation for whose restore the replica trash has been restored. */
+  restoredIncarnationId?: number | undefined;
 }
 
 export interface BlockPoolServiceOptions {
@@ -317,6 +320,24 @@ export class BlockPoolService
   onUpgradeStatus(actor: BlockPoolActor, status: RollingUpgradeStatusProto | undefined): void {
     if (status?.blockPoolId === this.poolId && this.isActive(actor))
       this.options.followTrial(status.finalized === true);
+  }
+
+  /**
+   * Restores the replica trash once for each restore of a namespace. The restore of another backup may have filled it, and
+   * fsck would take these blocks as lost.
+   */
+  onPendingRestore(actor: BlockPoolActor, incarnationId: number | undefined): void {
+    const nameservice = this.nameserviceOf(actor);
+    if (!this.isActive(actor) || nameservice.restoredIncarnationId === incarnationId) return;
+    nameservice.restoredIncarnationId = incarnationId;
+    const { log } = this.options;
+    restoreReplicasFromTrash(this.opened!).then(
+      (replicas) => log.info('restored the replica trash for a restored namespace', { replicas }),
+      (error: Error) => {
+        nameservice.restoredIncarnationId = undefined;
+        log.error('the replica trash could not be restored', { reason: error.message });
+      },
+    );
   }
 
   /** Processes the list of silent datanodes in a heartbeat response. */

@@ -284,6 +284,7 @@ export class DatanodeService {
         numBytes: lengthBytes,
       })),
       rfsIncarnationId: this.leadership.incarnationId,
+      rfsIsRestorePending: this.machine.state.isRestorePending || undefined,
       rfsNextHeartbeatMs: response.nextHeartbeatMs,
       rfsSilent: this.leadership.leading ? this.blocks.datanodes.silent : [],
       rfsWantsReport: response.wantsReport,

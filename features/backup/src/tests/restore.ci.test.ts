@@ -101,6 +101,46 @@ test("a restore overwrites its own cluster's file system only on request, and no
   assert.match((await runRfs(['restore', '--report', ...at])).out, /^ {2}open +\/open: /m);
 });
 
+test('the restore of the right backup finds the replicas that the restore of an older one has discarded', async () => {
+  const directory = join(root, 'twice');
+  const [older, newer] = [join(root, 'older.backup'), join(root, 'newer.backup')];
+  const withCluster = async (work: (rfs: (...words: string[]) => Promise<string>) => Promise<void>): Promise<void> => {
+    const running = await ProcessCluster.start('--dir', directory, '--datanodes', '1', '--no-flight');
+    const rfs = async (...words: string[]) => (await runRfs(words, { HADOOP_CONF_DIR: running.description.conf })).out;
+    await work(rfs).finally(() => running.stop());
+  };
+  const restoreOver = async (file: string): Promise<void> => {
+    const { code, err } = await runRfs([
+      'restore',
+      file,
+      '--conf',
+      join(directory, 'namenode1', 'conf'),
+      '--overwrite',
+    ]);
+    assert.equal(code, 0, err);
+  };
+  writeFileSync(join(root, 'text'), 'precious');
+  await withCluster(async (rfs) => {
+    await rfs('backup', older);
+    await rfs('fs', '-put', join(root, 'text'), '/text');
+    await rfs('backup', newer);
+  });
+  await restoreOver(older);
+  await withCluster((rfs) =>
+    until('the replica is in the trash', async () => {
+      await rfs('dfsadmin', '-safemode', 'forceExit');
+      const trash = await rfs('dfsadmin', '-replicaTrash', 'status');
+      await rfs('dfsadmin', '-triggerBlockReport', trash.split(': ')[0]!);
+      return trash.includes(': 1 replicas in the trash');
+    }),
+  );
+  await restoreOver(newer);
+  await withCluster(async (rfs) => {
+    await until('no file is lost', async () => /^Affected paths: 0$/m.test(await rfs('restore', '--report')));
+    assert.equal(await rfs('fs', '-cat', '/text'), 'precious');
+  });
+});
+
 test('a local cluster with S3 starts in the safe mode that follows a restore, which has revoked its key', async () => {
   const directory = join(root, 'with-s3');
   const up = () => ProcessCluster.start('--dir', directory, '--datanodes', '0', '--no-flight', '--s3');
