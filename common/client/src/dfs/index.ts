@@ -19,4 +19,4 @@ export type {
 } from './summaries.js';
 export { getUserThrottles, setUserThrottle } from './throttles.js';
 export { watchTokenRevocations } from './token-revocations.js';
-export type { DfsUndelete } from './undelete.js';
+export { DfsUndelete } from './undelete.js';

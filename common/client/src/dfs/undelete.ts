@@ -31,4 +31,15 @@ export class DfsUndelete {
   async undelete(src: string, fileId?: number): Promise<void> {
     await this.namenodes.call('rfsUndelete', { src, fileId });
   }
+
+  /** Removes the entries that were deleted at or below `src` permanently, and counts them. Requires a superuser. Throws FailureError. */
+  async purge(src: string): Promise<number> {
+    let purged = 0;
+    for (let hasMore = true; hasMore;) {
+      const response = await this.namenodes.call('rfsPurgeDeleted', { src });
+      purged += response.count;
+      hasMore = response.hasMore;
+    }
+    return purged;
+  }
 }

@@ -1,4 +1,5 @@
 import { maxOf } from '@rfs/base/collections';
+import { FailureError } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { openClient } from '@rfs/client/environment';
@@ -25,6 +26,7 @@ this machine. If no resource was saturated, the limit is latency, or unknown if 
 const SECONDS = 8;
 const MAX_SECONDS = 600;
 const INTERRUPTED = 130;
+const CANNOT_PURGE = ['AccessControlException', 'RpcNoSuchMethodException'];
 const NAME_WIDTH = maxOf(BENCHMARKS.map(({ name }) => name.length));
 
 /** `rfs bench`: benchmarks the user's cluster, compares the results with typical values, and names the bottleneck. */
@@ -72,7 +74,7 @@ export const benchCommand: Command = {
           show(measure, result, limit, json, terminal);
         }
       } finally {
-        await client.delete(directory, true);
+        await discard(client, directory);
       }
       return 0;
     } catch (error) {
@@ -83,6 +85,14 @@ export const benchCommand: Command = {
     }
   },
 };
+
+/** Deletes the directory. Undelete would retain its gigabytes, which only a superuser of rfs's namenodes can prevent. */
+async function discard(client: DfsClient, directory: string): Promise<void> {
+  await client.delete(directory, true);
+  await client.deleted.purge(directory).catch((error) => {
+    if (!(error instanceof FailureError && CANNOT_PURGE.includes(error.failure.code))) throw error;
+  });
+}
 
 function show(
   { name, unit, usual }: Benchmark,

@@ -1,3 +1,4 @@
+import { DfsUndelete } from '@rfs/client/dfs';
 import { terminatedLines } from '../../terminal/index.js';
 import { DELETED_ENTRIES_HEADER, formatDeletedEntry } from '../fs/format/deleted.js';
 import { type DfsAdminSubcommand, printJsonOrText } from './subcommand.js';
@@ -24,12 +25,7 @@ export const purgeDeletedSubcommand: DfsAdminSubcommand = {
   arity: [1, 1],
   async run([word], admin, terminal, json) {
     const { calls, path } = admin.at(word as string);
-    let purged = 0;
-    for (let hasMore = true; hasMore;) {
-      const response = await calls.call('rfsPurgeDeleted', { src: path });
-      purged += response.count;
-      hasMore = response.hasMore;
-    }
+    const purged = await new DfsUndelete(calls).purge(path);
     return printJsonOrText(
       terminal,
       json,
