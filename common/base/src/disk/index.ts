@@ -2,7 +2,7 @@ export { descriptorLimit } from './descriptor-limit.js';
 export { type DirectoryLock, directoryLockHolder, lockDirectory } from './directory-lock.js';
 export { type DiskSpace, diskSpace } from './disk-space.js';
 export { makeDurableDirectory } from './durable-directory.js';
-export { catchFileNotFound, hasErrorCode } from './error-codes.js';
+export { catchFileNotFound, explainFileError, hasErrorCode } from './error-codes.js';
 export { type DiskFault, type DiskFaultInjector, diskError, PowerLost, type SimulatedDiskOperation } from './faults.js';
 export { nodeDisk } from './node-disk.js';
 export { setPermissions } from './permissions.js';

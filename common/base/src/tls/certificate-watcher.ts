@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import { PassThrough } from 'node:stream';
 import { createSecureContext, type SecureContext, type SecureContextOptions, TLSSocket } from 'node:tls';
 import { type Config, securityOptions } from '../config/index.js';
+import { explainFileError } from '../disk/index.js';
 import { type Clock, PeriodicTask } from '../env/index.js';
 import { StartRefused } from '../failure/index.js';
 import type { Lifecycle } from '../lifecycle/index.js';
@@ -51,7 +52,7 @@ export class CertificateWatcher {
         },
       );
     } catch (error) {
-      const reason = (error as Error).message.replace(
+      const reason = explainFileError(error as Error).replace(
         'mac verify failure',
         'the password is wrong, or the file is damaged',
       );

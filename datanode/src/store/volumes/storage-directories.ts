@@ -1,4 +1,4 @@
-import type { DirectoryLock } from '@rfs/base/disk';
+import { type DirectoryLock, explainFileError } from '@rfs/base/disk';
 import { type Random, randomUuid } from '@rfs/base/env';
 import { NewerRelease, StartRefused } from '@rfs/base/failure';
 import { formatProperties, parseProperties } from '@rfs/base/java-text';
@@ -339,7 +339,7 @@ function checkTolerated(
   failed: readonly FailedDirectory[],
 ): void {
   if (failed.length <= toleratedFailures && failed.length < locations.length) return;
-  const reasons = failed.map(({ location, error }) => `${location.directory}: ${error.message}`).join('; ');
+  const reasons = failed.map(({ location, error }) => `${location.directory}: ${explainFileError(error)}`).join('; ');
   throw new StartRefused(
     `Too many failed volumes (dfs.datanode.failed.volumes.tolerated is ${toleratedFailures}): ${reasons}. Repair them, ` +
       'or remove them from dfs.datanode.data.dir',

@@ -1,4 +1,5 @@
 import { resolve } from 'node:path';
+import { explainFileError } from '@rfs/base/disk';
 import type { LogIndex } from '@rfs/base/ids';
 import { formatLossReport } from '@rfs/base/loss-report';
 import type { Command, CommandContext } from '@rfs/cli/contract';
@@ -57,7 +58,7 @@ const NEXT_STEPS = `Next:
 /** `rfs restore`: prepares a stopped namenode, tells what a restored cluster has lost, or adopts its newer replicas. */
 export const restoreCommand: Command = {
   run(args, context) {
-    const refused = (error: unknown) => reportBackupError('rfs restore', error, context.terminal);
+    const refused = (error: unknown) => reportBackupError('rfs restore', error, context.terminal, explainFileError);
     for (const [flag, command] of Object.entries({ '--report': reportRestoreLosses, '--adopt': adoptNewerReplicas })) {
       if (args.includes(flag)) return command.run(args.toSpliced(args.indexOf(flag), 1), context).catch(refused);
     }

@@ -16,11 +16,16 @@ export function describeBackup({ clusterId, timeMs, nameservices, lengthBytes }:
  * Tells the user why a file, a directory or a store cannot be used, and returns the exit code. Rethrows unexpected
  * errors.
  */
-export function reportBackupError(name: string, error: unknown, terminal: Terminal): number {
+export function reportBackupError(
+  name: string,
+  error: unknown,
+  terminal: Terminal,
+  explain = ({ message }: Error): string => message,
+): number {
   const isOfFile = error instanceof StartRefused || error instanceof NewerRelease;
   const isOfSystem = !(error instanceof FailureError) && (error as NodeJS.ErrnoException).code !== undefined;
   if (!isOfFile && !isOfSystem && (error as Error).name !== 'JournalCorruption')
     return reportCommandError(name, error, terminal);
-  terminal.err(`${name}: ${(error as Error).message}\n`);
+  terminal.err(`${name}: ${explain(error as Error)}\n`);
   return 1;
 }

@@ -133,7 +133,10 @@ export class DelegationTokenAuthority implements TokenAuthority {
     const { clock, signer } = this.deps;
     const named = `token (${describeDelegationToken(token)})`;
     if (expiryMs === undefined) {
-      return failure('InvalidToken', `${named} can't be found in cache: it was cancelled, or is of another cluster`);
+      return failure(
+        'InvalidToken',
+        `${named} can't be found in cache: it was cancelled or revoked, as by a restore, or is of another cluster`,
+      );
     }
     if (expiryMs < clock.nowMs()) {
       return failure('InvalidToken', `${named} is expired, expected renewal time: ${expiryMs}`);

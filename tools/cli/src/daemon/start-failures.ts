@@ -1,6 +1,6 @@
-import { userInfo } from 'node:os';
 import { parseAuthority } from '@rfs/base/address';
 import type { Config, OptionTable } from '@rfs/base/config';
+import { explainFileError } from '@rfs/base/disk';
 import { explainNativeLoadFailure } from '@rfs/base/failure';
 
 /** Errors whose message is written for operators. */
@@ -19,7 +19,7 @@ const FOR_OPERATORS: ReadonlySet<string> = new Set([
 export function explainStartFailure(error: unknown, table: OptionTable, config: Config): string {
   if (!(error instanceof Error)) return String(error);
   if (FOR_OPERATORS.has(error.name)) return error.message;
-  const { code, syscall, path } = error as NodeJS.ErrnoException;
+  const { syscall, path } = error as NodeJS.ErrnoException;
   if (syscall === 'listen') return listenReason(error, table, config);
   if (syscall === 'getaddrinfo') {
     const { hostname } = error as { hostname?: string };
@@ -30,10 +30,7 @@ export function explainStartFailure(error: unknown, table: OptionTable, config: 
     );
   }
   if (path === undefined) return explainNativeLoadFailure(error) ?? error.stack ?? error.message;
-  if (code === 'EACCES' || code === 'EPERM') {
-    return `the user ${userInfo().username} cannot access ${path} (${error.message}). Change its owner to this user with chown`;
-  }
-  return error.message;
+  return explainFileError(error);
 }
 
 function listenReason(error: Error, table: OptionTable, config: Config): string {

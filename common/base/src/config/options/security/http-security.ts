@@ -200,7 +200,7 @@ export const httpSecurityRules: readonly ConfigRule[] = [
       config.get(httpsOptions.httpPolicy) === 'HTTP_ONLY' ||
       (config.get(keystore) ?? config.get(securityOptions.tlsDirectory)) !== undefined
         ? undefined
-        : 'HTTPS requires a certificate: configure a keystore in ssl-server.xml, or the directory of a cluster certificate',
+        : 'HTTPS requires a certificate: configure a keystore in ssl-server.xml, or the directory of a cluster certificate, as with RFS_TLS_DIRECTORY',
   },
   {
     options: [oidcIssuer, oidcClientId, oidcAudiences, securityOptions.authentication],

@@ -22,7 +22,8 @@ export const REMEDIES_BY_STATUS_KIND: Readonly<Record<string, string>> = {
   'rack-dependent': 'rfs fsck / --explain lists the files. rfs ec -verifyClusterSetup shows how many racks are needed.',
   starting:
     'If this lasts, start the missing datanodes. If they are running, the namenode logs "rejected a datanode" with the ' +
-    'remedy, such as another rfs.block.access.token.fields. To list the registered ones: rfs dfsadmin -report',
+    'remedy, such as another rfs.block.access.token.fields. To list the registered ones: rfs dfsadmin -report. ' +
+    'After a restore, continue with rfs restore --report',
   waiting: 'If this persists, rfs fsck / --explain shows the cause.',
   'few-datanodes': 'If you cannot add datanodes, lower the replication: rfs fs -setrep',
 };
