@@ -20,3 +20,15 @@ test('doctor names an unreachable LDAP server, and does not call the namenode do
   assert.match(withoutLogin, /is running, but refuses to report its state: Authentication required.*\n +Log in/);
   assert.doesNotMatch(ofUser + withoutLogin, /Start the namenode/);
 });
+
+test('fsck and backup name a missing login, and do not call the namenodes down', async (t) => {
+  const cluster = await ProcessCluster.start('--secure', '--namenodes', '3', '--datanodes', '0', '--no-flight');
+  t.after(() => cluster.stop());
+  for (const words of [
+    ['fsck', '/'],
+    ['backup', '-'],
+  ]) {
+    const { err } = await runRfs(words, { HADOOP_CONF_DIR: cluster.description.conf });
+    assert.match(err, /Client cannot authenticate via:\[TOKEN\].*RFS_TLS_DIRECTORY/);
+  }
+});

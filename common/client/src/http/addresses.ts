@@ -1,5 +1,6 @@
 import { isWildcardAddress, parseAuthority } from '@rfs/base/address';
 import { type Address, type Config, clientOptions, httpSchemeOf } from '@rfs/base/config';
+import { type Failure, FailureError, isFailure } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import { refusalError } from '@rfs/protocol/exceptions';
 import { HAServiceStateProto } from '@rfs/protocol/messages';
@@ -9,25 +10,35 @@ import type { HttpClient } from './client.js';
 
 const ADDRESS_OPTIONS = { http: clientOptions.namenodeHttpAddress, https: clientOptions.namenodeHttpsAddress };
 type Scheme = keyof typeof ADDRESS_OPTIONS;
+/** The state of a namenode, or why it has not told it. */
+type Probed = HAServiceStateProto | Failure;
 
 /** The timeout for the first response from any namenode. */
 const TIMEOUT_MS = 5000;
 /** After each response, how long to wait for the other namenodes. A hung namenode would never respond. */
 const MOMENT_MS = 500;
+const LOGIN_FAILURES = ['AccessControlException', 'AuthorizationException', 'InvalidToken'];
 
 /** The HTTP address of a filesystem's active namenode, from the client's configuration (DFSUtil.getInfoServer). */
 export async function activeHttpAddress(authority: string, client: HttpClient): Promise<Address> {
   const { config } = client.options;
   const members = namenodesOf(authority, config);
   if (members.length === 1) return httpAddressOf(0, authority, config);
-  const active = (await statesOf(members, authority, client)).indexOf(HAServiceStateProto.ACTIVE);
+  const states = await statesOf(members, authority, client);
+  const active = states.indexOf(HAServiceStateProto.ACTIVE);
   if (active >= 0) return httpAddressOf(active, authority, config);
   // The active namenode may have moved to an address that this configuration does not have.
   for (const address of configuredHttpAddresses(authority, config)) {
     const leader = await leaderKnownTo(address, client);
     if (leader !== undefined) return leader;
   }
-  throw refusalError('ConnectException', `no namenode of ${authority} is active`);
+  throw notFoundError(states, `no namenode of ${authority} is active`);
+}
+
+/** A namenode that refuses the caller is not down, so its refusal comes before `message`. */
+function notFoundError(states: readonly Probed[], message: string): FailureError {
+  const refused = states.filter(isFailure).find(({ code }) => LOGIN_FAILURES.includes(code));
+  return refused === undefined ? refusalError('ConnectException', message) : new FailureError(refused);
 }
 
 /** Queries an rfs namenode for the HTTP address of the active namenode. Undefined without a usable response. */
@@ -47,8 +58,8 @@ async function leaderKnownTo(address: Address, client: HttpClient): Promise<Addr
 
 /** The HTTP addresses of all responsive namenodes. The active namenode is last, because it is the busiest. */
 export async function responsiveHttpAddresses(authority: string, client: HttpClient): Promise<readonly Address[]> {
-  const { answering } = await bySpareTime(authority, client);
-  if (answering.length === 0) throw refusalError('ConnectException', `no namenode of ${authority} responds`);
+  const { answering, states } = await bySpareTime(authority, client);
+  if (answering.length === 0) throw notFoundError(states, `no namenode of ${authority} responds`);
   return answering;
 }
 
@@ -62,20 +73,25 @@ export async function httpAddressesResponsiveFirst(authority: string, client: Ht
 async function bySpareTime(
   authority: string,
   client: HttpClient,
-): Promise<{ readonly answering: readonly Address[]; readonly unresponsive: readonly Address[] }> {
+): Promise<{
+  readonly answering: readonly Address[];
+  readonly unresponsive: readonly Address[];
+  readonly states: readonly Probed[];
+}> {
   const { config } = client.options;
   const members = namenodesOf(authority, config);
-  if (members.length === 1) return { answering: [httpAddressOf(0, authority, config)], unresponsive: [] };
+  if (members.length === 1) return { answering: [httpAddressOf(0, authority, config)], unresponsive: [], states: [] };
   const states = await statesOf(members, authority, client);
-  const addresses = (wanted: (state: HAServiceStateProto | undefined) => boolean): Address[] =>
-    [...members.keys()].filter((at) => wanted(states[at])).map((at) => httpAddressOf(at, authority, config));
+  const addresses = (wanted: (state: Probed) => boolean): Address[] =>
+    [...members.keys()].filter((at) => wanted(states[at]!)).map((at) => httpAddressOf(at, authority, config));
   const { ACTIVE } = HAServiceStateProto;
   return {
     answering: [
-      ...addresses((state) => state !== undefined && state !== ACTIVE),
+      ...addresses((state) => !isFailure(state) && state !== ACTIVE),
       ...addresses((state) => state === ACTIVE),
     ],
-    unresponsive: addresses((state) => state === undefined),
+    unresponsive: addresses(isFailure),
+    states,
   };
 }
 
@@ -123,12 +139,12 @@ function suffixesOf(
   return undefined;
 }
 
-/** The state of each namenode; undefined for one that does not respond. */
+/** Asks each namenode for its state. */
 async function statesOf(
   addresses: readonly Address[],
   name: string,
   { options: { config, user, credentials } }: HttpClient,
-): Promise<(HAServiceStateProto | undefined)[]> {
+): Promise<Probed[]> {
   const common = {
     name,
     user,
@@ -144,7 +160,7 @@ async function statesOf(
   let limit = systemClock.setTimer(TIMEOUT_MS, close);
   const states = namenodes.map(async (calls) => {
     const response = await calls.attempt('getHAServiceState', {});
-    if (!('state' in response)) return undefined;
+    if (isFailure(response)) return response;
     limit.cancel();
     limit = systemClock.setTimer(MOMENT_MS, close);
     return response.state;
