@@ -1,5 +1,8 @@
+import { FailureError } from '@rfs/base/failure';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
+
+const CANNOT_PURGE = ['AccessControlException', 'RpcNoSuchMethodException'];
 
 /**
  * Deleted or replaced entries that are still retained (docs/data/deletion.md#undelete). Apache's namenode does not have
@@ -41,5 +44,12 @@ export class DfsUndelete {
       hasMore = response.hasMore;
     }
     return purged;
+  }
+
+  /** Like `purge`, for temporary files. It does nothing unless the caller is a superuser of rfs's namenodes. */
+  async purgeIfPermitted(src: string): Promise<void> {
+    await this.purge(src).catch((error) => {
+      if (!(error instanceof FailureError && CANNOT_PURGE.includes(error.failure.code))) throw error;
+    });
   }
 }

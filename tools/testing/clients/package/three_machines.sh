@@ -60,7 +60,7 @@ start() {
 use() {
   # The whole benchmark would take a minute, and write gigabytes.
   { block 6 | sed 's/^rfs bench \//& --seconds 0.2/'; block 7; } | follow '6 or 7' node2
-  ! as_rfs node3 'rfs dfsadmin -listDeleted /' | grep rfs-bench || wrong "the files of rfs bench are retained"
+  ! as_rfs node3 'rfs dfsadmin -listDeleted /' | grep rfs- || wrong "the files of rfs bench or rfs doctor are retained"
   same "$(as_rfs node3 'rfs fs -stat %u /user/ann')" ann "$node: steps 6 and 7 check the cluster and let a user in"
 }
 

@@ -1,5 +1,4 @@
 import { maxOf } from '@rfs/base/collections';
-import { FailureError } from '@rfs/base/failure';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import type { DfsClient } from '@rfs/client/dfs';
 import { openClient } from '@rfs/client/environment';
@@ -18,6 +17,7 @@ const HELP = `rfs bench [PATH]
 
 Benchmarks the cluster from this machine in about a minute: namenode requests, one large file, and many small files.
 All data is written to a new directory under PATH (default: your home directory), which is deleted afterwards.
+Unless you are a superuser, undelete then retains it like any deleted directory.
 The USUAL column shows the minimum that a healthy cluster of commodity servers achieves.
 
 Each result is followed by its limit: the resource that was saturated, according to the metrics of the daemons and of
@@ -26,7 +26,6 @@ this machine. If no resource was saturated, the limit is latency, or unknown if 
 const SECONDS = 8;
 const MAX_SECONDS = 600;
 const INTERRUPTED = 130;
-const CANNOT_PURGE = ['AccessControlException', 'RpcNoSuchMethodException'];
 const NAME_WIDTH = maxOf(BENCHMARKS.map(({ name }) => name.length));
 
 /** `rfs bench`: benchmarks the user's cluster, compares the results with typical values, and names the bottleneck. */
@@ -74,7 +73,8 @@ export const benchCommand: Command = {
           show(measure, result, limit, json, terminal);
         }
       } finally {
-        await discard(client, directory);
+        await client.delete(directory, true);
+        await client.deleted.purgeIfPermitted(directory);
       }
       return 0;
     } catch (error) {
@@ -85,14 +85,6 @@ export const benchCommand: Command = {
     }
   },
 };
-
-/** Deletes the directory. Undelete would retain its gigabytes, which only a superuser of rfs's namenodes can prevent. */
-async function discard(client: DfsClient, directory: string): Promise<void> {
-  await client.delete(directory, true);
-  await client.deleted.purge(directory).catch((error) => {
-    if (!(error instanceof FailureError && CANNOT_PURGE.includes(error.failure.code))) throw error;
-  });
-}
 
 function show(
   { name, unit, usual }: Benchmark,

@@ -50,7 +50,8 @@ export async function probeBlockReadWrite(
     ]);
     const good = problems.filter((problem) => problem === undefined).length;
     const summary = okFinding(`A block was written and read on ${good} of ${able.length} datanodes.`);
-    const leftover = await withProbeTimeout(client.delete(directory, true), clock).then(
+    const deleted = client.delete(directory, true).then(() => client.deleted.purgeIfPermitted(directory));
+    const leftover = await withProbeTimeout(deleted, clock).then(
       () => undefined,
       (error) =>
         adviceFinding(
