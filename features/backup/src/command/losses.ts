@@ -52,6 +52,7 @@ export const reportRestoreLosses = createAdminCommand({
           `Live datanodes: ${di.length}. If any datanodes are down, start them and run this command again.`,
           `Blocks that are newer than the restored state: ${newerBlocks}, with ${newerBytes} bytes in all replicas. ` +
             'Files that were created later have no path here, and appended blocks cannot be attributed to their files.',
+          'Deleted files that undelete retains are not checked.',
         ],
       );
       const next =
