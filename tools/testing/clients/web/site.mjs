@@ -5,7 +5,7 @@ import { chromium } from 'playwright-core';
 /** Searches of an HDFS user and of a new operator. One of the first three results must be on this page below /docs. */
 const QUESTIONS = {
   'migrate from HDFS': 'migrate/from-hdfs',
-  'rollback to HDFS': 'migrate/from-hdfs',
+  'rollback to HDFS': 'migrate/rollback',
   'change replication factor': 'use/shell',
   'create snapshot': 'use/shell',
   distcp: 'use/shell',
