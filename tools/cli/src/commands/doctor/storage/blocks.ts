@@ -55,7 +55,7 @@ export async function probeBlockReadWrite(
       () => undefined,
       (error) =>
         adviceFinding(
-          `${directory} was not deleted: ${errorFirstLine(error)}`,
+          `${directory} was not deleted or purged: ${errorFirstLine(error)}`,
           `rfs fs -rm -r -skipTrash ${directory}`,
         ),
     );
