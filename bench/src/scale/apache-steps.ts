@@ -73,7 +73,7 @@ export class ApacheScaleSteps implements ScaleBenchSteps {
 
   private async loseRack(meter: PhaseMeter): Promise<void> {
     const { pid } = await this.watch(meter);
-    await this.namenode.loseRack(meter);
+    await this.namenode.loseRack(meter, 'apache');
     await runProgram('jcmd', [String(pid), 'GC.run']);
     const { HeapMemoryUsage } = await this.namenode.bean<{ HeapMemoryUsage: { used: number } }>(
       'java.lang:type=Memory',

@@ -122,8 +122,11 @@ export class MeasuredNamenode extends RestartableDaemon {
     });
   }
 
-  /** Stops the datanodes of a rack, and watches the beginning of the repair. The daemon must be killed afterwards. */
-  async loseRack(meter: PhaseMeter): Promise<void> {
+  /**
+   * Stops the datanodes of a rack, and watches the beginning of the repair. The daemon must be killed afterwards.
+   * @param peer only rfs counts the blocks that are being copied as under-replicated
+   */
+  async loseRack(meter: PhaseMeter, peer: 'rfs' | 'apache'): Promise<void> {
     const datanodes = this.datanodes as FakeDatanodeFleet;
     const blocks = countBlocksPerRack(this.files);
     await meter.phase(`a rack of ${RACK_SIZE} datanodes stops: all are dead`, async () => {
@@ -133,7 +136,7 @@ export class MeasuredNamenode extends RestartableDaemon {
     await meter.phase('... all their blocks are queued', () =>
       this.until(async () => {
         const { UnderReplicatedBlocks = 0, PendingReplicationBlocks = 0 } = await this.bean();
-        return UnderReplicatedBlocks + PendingReplicationBlocks + datanodes.copies >= blocks;
+        return UnderReplicatedBlocks + (peer === 'rfs' ? 0 : PendingReplicationBlocks) + datanodes.copies >= blocks;
       }),
     );
     const [startMs, copiesBefore] = [performance.now(), datanodes.copies];

@@ -206,7 +206,7 @@ export class RfsScaleSteps implements ScaleBenchSteps {
     // A second namenode would not hear of the copies.
     if (this.leader !== this.members.nn2) await this.members.nn2.kill();
     const leader = await this.watchLeader(meter);
-    await leader.loseRack(meter);
+    await leader.loseRack(meter, 'rfs');
     await this.notePause(leader, meter, 'the loss of the rack');
     await this.stop();
   }
