@@ -32,7 +32,7 @@ import {
   type ReplicaChangeListener,
   type ReplicaStore,
   type ReplicaView,
-  restoreReplicasFromTrash,
+  restoreTrashForIncarnation,
   stateBeforeRecovery,
   type Volume,
 } from '../store/index.js';
@@ -53,8 +53,6 @@ interface Nameservice {
    * ignored.
    */
   isSplit: boolean;
-  /** The incarnation for whose restore the replica trash has been restored. */
-  restoredIncarnationId?: number | undefined;
 }
 
 export interface BlockPoolServiceOptions {
@@ -136,6 +134,8 @@ export class BlockPoolService
   private opened: ReplicaStore | null = null;
   private readonly nameservices = new Map<string, Nameservice>();
   private readonly damaged: DamagedReplicas;
+  /** By the incarnation id of a restored namespace. All its namenodes wait for the same restore. */
+  private readonly trashRestores = new Map<number, Promise<void>>();
   private spaceMs = Number.NEGATIVE_INFINITY;
   private shuttingDown = false;
 
@@ -278,8 +278,22 @@ export class BlockPoolService
       throw new Error(
         `${actor.name} would trust unverified replicas, so the registration waits for their verification`,
       );
+    if (info.rfsIncarnationId) await this.restoreTrash(info.rfsIncarnationId);
     if (info.state === HaState.ACTIVE) this.nameserviceOf(actor).choice.presumeActive(actor);
     return registrationOf(this.options.address(), namespace);
+  }
+
+  /**
+   * The restore of another backup may have moved blocks of this namespace to the replica trash. They must be back before the
+   * registration, or fsck would take them as lost.
+   */
+  private restoreTrash(incarnationId: number): Promise<void> {
+    return this.trashRestores.getOrInsertComputed(incarnationId, () =>
+      restoreTrashForIncarnation(this.opened!, incarnationId, this.options.log).catch((error) => {
+        this.trashRestores.delete(incarnationId);
+        throw error;
+      }),
+    );
   }
 
   /**
@@ -320,24 +334,6 @@ export class BlockPoolService
   onUpgradeStatus(actor: BlockPoolActor, status: RollingUpgradeStatusProto | undefined): void {
     if (status?.blockPoolId === this.poolId && this.isActive(actor))
       this.options.followTrial(status.finalized === true);
-  }
-
-  /**
-   * Restores the replica trash once for each restore of a namespace. The restore of another backup may have filled it, and
-   * fsck would take these blocks as lost.
-   */
-  onPendingRestore(actor: BlockPoolActor, incarnationId: number | undefined): void {
-    const nameservice = this.nameserviceOf(actor);
-    if (!this.isActive(actor) || nameservice.restoredIncarnationId === incarnationId) return;
-    nameservice.restoredIncarnationId = incarnationId;
-    const { log } = this.options;
-    restoreReplicasFromTrash(this.opened!).then(
-      (replicas) => log.info('restored the replica trash for a restored namespace', { replicas }),
-      (error: Error) => {
-        nameservice.restoredIncarnationId = undefined;
-        log.error('the replica trash could not be restored', { reason: error.message });
-      },
-    );
   }
 
   /** Processes the list of silent datanodes in a heartbeat response. */

@@ -375,7 +375,6 @@ export class NamenodeActor implements BlockPoolActor {
     this.service.onUpgradeStatus(this, response.rollingUpgradeStatusV2 ?? response.rollingUpgradeStatus);
     this.options.onNamenodeList(response.rfsNamenodes);
     if (response.rfsWantsReport === true) this.reportToLeader();
-    if (response.rfsIsRestorePending === true) this.service.onPendingRestore(this, response.rfsIncarnationId);
     this.service.onSilentDatanodes(this, response.rfsSilent);
     this.processCommands(response.cmds);
     this.scope.onHeartbeatResponse(

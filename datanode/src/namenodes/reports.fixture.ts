@@ -44,6 +44,8 @@ export class ReportingFixture {
   readonly going: number[] = [];
   /** The ids of the initial replicas that were being written before the start. */
   readonly unfinalized: number[] = [];
+  /** The ids of the initial replicas that are in the replica trash. */
+  readonly trashed: number[] = [];
   readonly namenodes: FakeNamenode[] = [];
   readonly service: BlockPoolService;
   cacheCapacityBytes = 0;
@@ -74,6 +76,7 @@ export class ReportingFixture {
           toleratedFailures: 0,
         });
         for (const id of replicas) this.place(id);
+        for (const id of this.trashed) this.placeInTrash(id);
         const store = await openReplicaStore(directories, namespace, {
           files: realFileSystem,
           clock: this.clock,
@@ -154,6 +157,13 @@ export class ReportingFixture {
     fs.mkdirSync(directory, { recursive: true });
     fs.writeFileSync(join(directory, `blk_${id}`), Buffer.alloc(id));
     fs.writeFileSync(join(directory, `blk_${id}_1001.meta`), Buffer.alloc(11));
+  }
+
+  private placeInTrash(id: number): void {
+    const directory = join(this.root, 'data/current/BP-1/rfs-trash/1');
+    fs.mkdirSync(directory, { recursive: true });
+    fs.writeFileSync(join(directory, `${id}_1001.finalized`), Buffer.alloc(id));
+    fs.writeFileSync(join(directory, `${id}_1001.meta`), Buffer.alloc(11));
   }
 }
 

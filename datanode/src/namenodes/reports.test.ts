@@ -43,6 +43,22 @@ test('registers, requests a lease with the first heartbeat, and uses it to repor
   await fixture.end();
 });
 
+test('the first report to each namenode has the replicas of the trash, if the namespace has been restored', async () => {
+  for (const [incarnationId, replicas] of [
+    [0, 1],
+    [9, 3],
+  ] as const) {
+    const fixture = new ReportingFixture([5]);
+    fixture.trashed.push(6, 7);
+    fixture.start(2, (namenode) => Object.assign(namenode, { incarnationId }));
+    for (const namenode of fixture.namenodes) {
+      await namenode.until(() => namenode.reports.length === 1);
+      assert.equal(namenode.reports[0]!.reports[0]!.numberOfBlocks, replicas);
+    }
+    await fixture.end();
+  }
+});
+
 test('Hadoop 2.7 gets a full report without a lease, from the address that it has registered', async () => {
   const fixture = new ReportingFixture([5]).start();
   const [namenode] = fixture.namenodes as [FakeNamenode];

@@ -6,7 +6,7 @@ export type { DigestCatalogRecord } from './content/digest-catalog.js';
 export { DigestQueue } from './content/digest-queue.js';
 export { readFileInto, readFileRange } from './content/integrity.js';
 export { deleteReplica, invalidateReplica, trashDuplicateReplica } from './deleting/deletion.js';
-export { restoreReplicasFromTrash } from './deleting/restore.js';
+export { restoreReplicasFromTrash, restoreTrashForIncarnation } from './deleting/restore.js';
 export { ReplicaTrashEmptier } from './deleting/trash-emptier.js';
 export { isMediaError, isSingleFileError } from './disk/disk-errors.js';
 export { DiskSet, type DiskSetOptions } from './disk/disk-set.js';

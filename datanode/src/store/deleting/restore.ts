@@ -1,21 +1,48 @@
+import type { Logger } from '@rfs/base/log';
 import { inspectDataFile } from '../compress-dedup/data-file.js';
 import { isSingleFileError } from '../disk/disk-errors.js';
 import type { LockedBlock, ReplicaStore } from '../replica-store.js';
 import type { ReplicaView } from '../replica-view.js';
-import { loadRbwReplica } from '../startup-scan.js';
+import { errorMayHideIntactReplica, loadRbwReplica } from '../startup-scan.js';
+import type { Volume } from '../volumes/volume.js';
 import { moveToTrash, type StoredReplica, storedReplicaPaths, toStoredReplica } from './deletion.js';
 import type { TrashBatch } from './trash.js';
 
 /**
- * Restores the replicas in the trash of all volumes, newest first, and reports them to the namenodes. A replica stays
+ * Restores the trash of each volume on which that has not been done for this incarnation of a restored namespace. A volume
+ * that has skipped replicas or cannot record the restore is left unmarked, so that the next start tries again.
+ */
+export async function restoreTrashForIncarnation(
+  store: ReplicaStore,
+  incarnationId: number,
+  log: Logger,
+): Promise<void> {
+  const working = store.volumes.filter(({ failure }) => failure === null);
+  const marks = await Promise.allSettled(working.map(({ trash }) => trash.isRestoredFor(incarnationId)));
+  const volumes = working.filter((_, at) => marks[at]!.status === 'rejected' || !marks[at]!.value);
+  if (volumes.length === 0) return;
+  log.info('the namespace has been restored, so the registration waits for the restore of the replica trash');
+  log.info('restored the replica trash', { replicas: await restoreReplicasFromTrash(store, volumes) });
+  const mark = ({ trash, directory }: Volume): Promise<void> =>
+    trash
+      .markRestoredFor(incarnationId)
+      .catch((error) => log.warn('the restore of the replica trash could not be recorded', { directory, error }));
+  await Promise.all(volumes.filter((volume) => volume.failure === null && !volume.hasSkippedReplicas).map(mark));
+}
+
+/**
+ * Restores the replicas in the trash of `volumes`, newest first, and reports them to the namenodes. A replica stays
  * in the trash if the datanode has an equal or better replica of the block, or if its files cannot be moved. Returns
  * the number of restored replicas. A meta file without data is restored if its data file is back in place.
  *
  * If the namenode still does not know a block, its replica is moved to the trash again.
  */
-export async function restoreReplicasFromTrash(store: ReplicaStore): Promise<number> {
+export async function restoreReplicasFromTrash(
+  store: ReplicaStore,
+  volumes: readonly Volume[] = store.volumes,
+): Promise<number> {
   let restored = 0;
-  const found = store.volumes.flatMap((volume) => volume.trash.batches.map((batch) => ({ batch, volume })).reverse());
+  const found = volumes.flatMap((volume) => volume.trash.batches.map((batch) => ({ batch, volume })).reverse());
   // As at startup, the best finalized replica is in place before an unfinalized one is compared with it.
   const passes = [true, false].flatMap((isFinalized) => found.map((each) => ({ ...each, isFinalized })));
   for (const { batch, volume, isFinalized } of passes) {
@@ -23,6 +50,7 @@ export async function restoreReplicasFromTrash(store: ReplicaStore): Promise<num
     const skip = (error: Error): null => {
       store.diskError(volume, error);
       if (!isSingleFileError(error)) throw error;
+      volume.hasSkippedReplicas ||= errorMayHideIntactReplica(error);
       store.events.fileSkipped(batch.directory, error);
       return null;
     };

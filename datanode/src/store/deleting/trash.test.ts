@@ -18,7 +18,7 @@ import {
   TEST_CHECKSUM_FORMAT,
 } from '../store.fixture.js';
 import { invalidateReplica } from './deletion.js';
-import { restoreReplicasFromTrash } from './restore.js';
+import { restoreReplicasFromTrash, restoreTrashForIncarnation } from './restore.js';
 import { ReplicaTrashEmptier } from './trash-emptier.js';
 
 const HOUR_MS = 3_600_000;
@@ -127,6 +127,45 @@ test('a crash at any step of a move to the trash or back loses nothing', async (
     await fixture.crash();
     await restoreReplicasFromTrash(fixture.store);
     assert.deepEqual(await readTestReplicaContent(fixture.store, 1), DATA, `after ${steps} steps`);
+  }
+  await fixture.end();
+});
+
+test('the trash is restored once for each incarnation of a namespace, across restarts', async () => {
+  const fixture = await withTrash([1]);
+  const replicasAfter = async (incarnationId: number): Promise<number> => {
+    await fixture.crash();
+    await restoreTrashForIncarnation(fixture.store, incarnationId, silentLogger);
+    return fixture.store.finalizedCount;
+  };
+  assert.equal(await replicasAfter(7), 1);
+  await toTrash(fixture, 1);
+  assert.deepEqual([await replicasAfter(7), await replicasAfter(8)], [0, 1]);
+  await fixture.end();
+});
+
+test('the restore for an incarnation is repeated if any step has failed, and fsck is told of the replicas left behind', async () => {
+  const disk = new FailingFileSystem();
+  const fixture = await new ReplicaStoreFixture(1, disk.files).start();
+  await storeTestReplica(fixture.store, makeTestBlock(1), DATA);
+  let incarnationId = 0;
+  for (const fault of ['EMFILE', 'EIO'] as const) {
+    for (let steps = 0, hasFailed = true; hasFailed; steps++) {
+      await toTrash(fixture, 1);
+      const restore = () => restoreTrashForIncarnation(fixture.store, incarnationId, silentLogger);
+      incarnationId++;
+      disk.failAt(steps, false, fault);
+      const [{ status }] = await Promise.allSettled([restore()]);
+      hasFailed = disk.mend();
+      const { finalizedCount, volumes } = fixture.store;
+      assert.ok(
+        status === 'rejected' || finalizedCount === 1 || volumes[0]!.hasSkippedReplicas,
+        `${fault} at ${steps}`,
+      );
+      await fixture.crash();
+      await restore();
+      assert.deepEqual(await readTestReplicaContent(fixture.store, 1), DATA, `${fault} at ${steps}`);
+    }
   }
   await fixture.end();
 });
