@@ -1,8 +1,6 @@
-import { FailureError } from '@rfs/base/failure';
+import { isRefusal } from '@rfs/protocol/exceptions';
 import type { RfsDeletedProto } from '@rfs/protocol/messages';
 import type { NamenodeCalls } from '../namenodes/index.js';
-
-const CANNOT_PURGE = ['AccessControlException', 'RpcNoSuchMethodException'];
 
 /**
  * Deleted or replaced entries that are still retained (docs/data/deletion.md#undelete). Apache's namenode does not have
@@ -49,7 +47,7 @@ export class DfsUndelete {
   /** Like `purge`, for temporary files. It does nothing unless the caller is a superuser of rfs's namenodes. */
   async purgeIfPermitted(src: string): Promise<void> {
     await this.purge(src).catch((error) => {
-      if (!(error instanceof FailureError && CANNOT_PURGE.includes(error.failure.code))) throw error;
+      if (!isRefusal(error, 'AccessControlException', 'RpcNoSuchMethodException')) throw error;
     });
   }
 }

@@ -74,7 +74,10 @@ export const benchCommand: Command = {
         }
       } finally {
         await client.delete(directory, true);
-        await client.deleted.purgeIfPermitted(directory);
+        // The purge needs all nameservices, and the results are valid without it.
+        await client.deleted
+          .purgeIfPermitted(directory)
+          .catch((error) => reportCommandError(`bench: ${directory} is deleted, but still retained`, error, terminal));
       }
       return 0;
     } catch (error) {

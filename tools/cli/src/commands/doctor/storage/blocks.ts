@@ -34,7 +34,7 @@ export async function probeBlockReadWrite(
   datanodes: readonly DatanodeJson[],
   deps: BlockProbeDeps,
 ): Promise<DoctorFinding[]> {
-  const { client, clock, random } = deps;
+  const { client, random } = deps;
   const able = datanodes.filter(
     ({ admin, state, stopping }) => admin === 'in-service' && state !== 'dead' && !stopping,
   );
@@ -50,19 +50,27 @@ export async function probeBlockReadWrite(
     ]);
     const good = problems.filter((problem) => problem === undefined).length;
     const summary = okFinding(`A block was written and read on ${good} of ${able.length} datanodes.`);
-    const deleted = client.delete(directory, true).then(() => client.deleted.purgeIfPermitted(directory));
-    const leftover = await withProbeTimeout(deleted, clock).then(
-      () => undefined,
-      (error) =>
-        adviceFinding(
-          `${directory} was not deleted or purged: ${errorFirstLine(error)}`,
-          `rfs fs -rm -r -skipTrash ${directory}`,
-        ),
-    );
+    const leftover = await removeDirectory(directory, deps);
     return [good > 0 ? summary : undefined, ...problems, pipeline, leftover].filter((found) => found !== undefined);
   } finally {
     client.close();
   }
+}
+
+/** Deletes and purges the directory. If a step fails, the finding has the command that repeats it. */
+async function removeDirectory(
+  directory: string,
+  { client, clock }: BlockProbeDeps,
+): Promise<DoctorFinding | undefined> {
+  const attempt = (step: Promise<unknown>, outcome: string, command: string): Promise<DoctorFinding | undefined> =>
+    withProbeTimeout(step, clock).then(
+      () => undefined,
+      (error) => adviceFinding(`${directory} was not ${outcome}: ${errorFirstLine(error)}`, `${command} ${directory}`),
+    );
+  return (
+    (await attempt(client.delete(directory, true), 'deleted', 'rfs fs -rm -r -skipTrash')) ??
+    attempt(client.deleted.purgeIfPermitted(directory), 'purged', 'rfs dfsadmin -purgeDeleted')
+  );
 }
 
 /** Makes the directory in the first usual place where the user may write. */
