@@ -11,7 +11,7 @@ import { PhaseMeter } from './meter.js';
 import { commonSettings, MeasuredNamenode, type ScaleBenchSteps, type ScaleOptions } from './namenode.js';
 
 /** What a file takes, for the checks of the machine's room. */
-const BYTES_PER_FILE = { image: 80, store: 175, importMemory: 35, memory: 64 };
+const BYTES_PER_FILE = { image: 80, store: 195, importMemory: 36, memory: 70 };
 const RFS = [process.execPath, ...daemonNodeJsFlags(), RFS_PROGRAM_PATH];
 const IDLE_MS = 15_000;
 /** A namenode reports the pauses of at least the last minute. */
@@ -30,8 +30,8 @@ export class RfsScaleSteps implements ScaleBenchSteps {
     failover: (meter: PhaseMeter) => this.failover(meter),
     backup: (meter: PhaseMeter) => this.backup(meter),
     fsck: (meter: PhaseMeter) => this.fsck(meter),
-    rack: (meter: PhaseMeter) => this.loseRack(meter),
     'planned-restart': (meter: PhaseMeter) => this.plannedRestart(meter),
+    rack: (meter: PhaseMeter) => this.loseRack(meter),
   };
   private readonly directory: string;
   private readonly logs: string;
@@ -161,7 +161,7 @@ export class RfsScaleSteps implements ScaleBenchSteps {
     const { nn1, nn2, jn1 } = this.members;
     await nn2.kill();
     rmSync(join(this.directory, 'nn2'), { recursive: true, force: true });
-    if (nn1.process === undefined) await this.unmeasured(this.steps.restart);
+    if (nn1.process === undefined) await this.startIdleLeader();
     // The leader makes a copy of its store, and the new member fetches that.
     await waitForFreeResources(this.logs, {
       diskBytes: 2 * BYTES_PER_FILE.store * this.files,
@@ -211,9 +211,15 @@ export class RfsScaleSteps implements ScaleBenchSteps {
     await this.stop();
   }
 
+  private async startIdleLeader(): Promise<void> {
+    await this.unmeasured((unused) => this.startAfter('a stop', unused));
+    await this.leader.untilItChanges();
+    await this.leader.untilIdle();
+  }
+
   /** Starts a namenode if none leads. */
   private async watchLeader(meter: PhaseMeter): Promise<MeasuredNamenode> {
-    if (this.leader.process === undefined) await this.unmeasured(this.steps.restart);
+    if (this.leader.process === undefined) await this.startIdleLeader();
     await meter.startClient(this.leader.rpc);
     meter.watch(this.leader.process as ChildProcess);
     return this.leader;

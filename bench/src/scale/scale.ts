@@ -13,7 +13,7 @@ import { RfsScaleSteps } from './rfs-steps.js';
 
 /**
  * What does a large namespace cost? It is imported from an image. Each file has one block with three replicas, on 2,000 fake
- * datanodes in 50 racks. The steps are a restart, a new member, a failover, a backup, fsck, the loss of a rack and a planned restart,
+ * datanodes in 50 racks. The steps are a restart, a new member, a failover, a backup, fsck, a planned restart and the loss of a rack,
  * while a client reads the status of random files and makes directories. Apache's namenode follows with a part of the files. All processes may use
  * both cores.
  *
