@@ -278,7 +278,7 @@ export class BlockPoolService
       throw new Error(
         `${actor.name} would trust unverified replicas, so the registration waits for their verification`,
       );
-    if (info.rfsIncarnationId) await this.restoreTrash(info.rfsIncarnationId);
+    if (info.rfsRestoredIncarnationId !== undefined) await this.restoreTrash(info.rfsRestoredIncarnationId);
     if (info.state === HaState.ACTIVE) this.nameserviceOf(actor).choice.presumeActive(actor);
     return registrationOf(this.options.address(), namespace);
   }

@@ -89,7 +89,7 @@ export class FakeNamenode implements RpcCaller {
             capabilities: 1,
             rfsDigests: this.comparesDigests,
             rfsAcceptsUnverified: this.acceptsUnverified,
-            rfsIncarnationId: this.incarnationId,
+            rfsRestoredIncarnationId: this.incarnationId || undefined,
             rfsMember: this.member,
             rfsNameservice: this.nameservice,
           },

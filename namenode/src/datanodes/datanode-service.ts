@@ -84,6 +84,8 @@ export interface ReportedHaRole {
   readonly appliedIndex: number;
   /** Changes with each restore; undefined while this node has no group. */
   readonly incarnationId?: number | undefined;
+  /** True if a restore has created this incarnation. */
+  readonly isRestored?: boolean;
   /** host:port of every namenode of the group. */
   readonly namenodes: string[];
 }
@@ -148,7 +150,7 @@ export class DatanodeService {
       state: undefined,
       rfsDigests: true,
       rfsAcceptsUnverified: true,
-      rfsIncarnationId: this.leadership.incarnationId,
+      rfsRestoredIncarnationId: this.leadership.isRestored ? this.leadership.incarnationId : undefined,
       rfsBucketRangeBits: this.blocks.datanodeHandler.bucketRangeBits,
       rfsMember: this.leadership.self || undefined,
       rfsNameservice: nameserviceNameForDatanodes(this.machine.federation),

@@ -32,6 +32,8 @@ export interface NewRaftLogOptions {
   readonly checkpoint: StoredCheckpoint | undefined;
   /** See `ForceNewClusterOptions.discardFrom`. */
   readonly discardFrom?: LogIndex | undefined;
+  /** See `ForceNewClusterOptions.isMigration`. */
+  readonly isMigration?: true;
   /** The first command of the new log. */
   readonly safeMode: CommandMessage<typeof CommandKind.SET_SAFE_MODE>;
 }
@@ -42,7 +44,7 @@ export interface NewRaftLogOptions {
 export async function becomeSoleMember(
   config: Config,
   { clock, random, log }: OfflineCommandEnv,
-  { disk, directory, checkpoint, discardFrom, safeMode }: NewRaftLogOptions,
+  { disk, directory, checkpoint, discardFrom, isMigration, safeMode }: NewRaftLogOptions,
 ): Promise<SoleMember> {
   const { node, additional } = nodeConfigOf(config);
   const header = { timeMs: clock.nowMs(), user: '', groups: [], superuser: true, callId: -1 };
@@ -53,7 +55,7 @@ export async function becomeSoleMember(
   const forced = await new Promise<ForceNewClusterResult>((resolve, reject) => {
     forceNewCluster(
       journal,
-      { node, command, checkpoint, discardFrom, backupMs: safeMode.restore?.backupMs },
+      { node, command, checkpoint, discardFrom, isMigration, backupMs: safeMode.restore?.backupMs },
       (result) => (result instanceof Error ? reject(result) : resolve(result)),
     );
   });

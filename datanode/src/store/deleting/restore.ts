@@ -20,9 +20,10 @@ export async function restoreTrashForIncarnation(
   const working = store.volumes.filter(({ failure }) => failure === null);
   const marks = await Promise.allSettled(working.map(({ trash }) => trash.isRestoredFor(incarnationId)));
   const volumes = working.filter((_, at) => marks[at]!.status === 'rejected' || !marks[at]!.value);
-  if (volumes.length === 0) return;
-  log.info('the namespace has been restored, so the registration waits for the restore of the replica trash');
-  log.info('restored the replica trash', { replicas: await restoreReplicasFromTrash(store, volumes) });
+  if (volumes.some(({ trash }) => trash.batches.length > 0)) {
+    log.info('the namespace has been restored, so the registration waits for the restore of the replica trash');
+    log.info('restored the replica trash', { replicas: await restoreReplicasFromTrash(store, volumes) });
+  }
   const mark = ({ trash, directory }: Volume): Promise<void> =>
     trash
       .markRestoredFor(incarnationId)

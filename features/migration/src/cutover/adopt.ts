@@ -103,7 +103,13 @@ export function runCutover(
     const [directory] = directories as [string];
     const { clusterId, index, term } = await install(prepared, storage, directory, target, env);
     const checkpoint = { clusterId, index: index as LogIndex, term: term as Term, lastMemberId: 0 };
-    const { secret } = await becomeSoleMember(config, env, { disk, directory, checkpoint, safeMode: { on: false } });
+    const { secret } = await becomeSoleMember(config, env, {
+      disk,
+      directory,
+      checkpoint,
+      isMigration: true,
+      safeMode: { on: false },
+    });
 
     // Before this fence, Apache can be restarted without an abort.
     await fenceApache(storage, env);

@@ -505,6 +505,10 @@ function leadershipOf({ group, machine }: Pick<ServiceDeps, 'group' | 'machine'>
     get incarnationId() {
       return group.incarnation?.id;
     },
+    get isRestored() {
+      const { incarnation } = group;
+      return incarnation !== undefined && incarnation.id !== 0 && incarnation.isMigration !== true;
+    },
     get namenodes() {
       // A single namenode may not know the address that others use for it.
       return group.members.length < 2

@@ -41,6 +41,8 @@ export interface ForceNewClusterOptions {
   readonly discardFrom?: LogIndex | undefined;
   /** The start time of the backup that contains the checkpoint. */
   readonly backupMs?: number | undefined;
+  /** True if the state comes from Apache HDFS. */
+  readonly isMigration?: true | undefined;
 }
 
 /** If log indexes may be used again, the term is raised by up to this much. */
@@ -56,7 +58,7 @@ type Done = (result: ForceNewClusterResult | Error) => void;
  */
 export function forceNewCluster(
   options: Omit<JournalOptions, 'observer'>,
-  { node, command, checkpoint, discardFrom, backupMs }: ForceNewClusterOptions,
+  { node, command, checkpoint, discardFrom, backupMs, isMigration }: ForceNewClusterOptions,
   done: Done,
 ): void {
   let result: ForceNewClusterResult | Error;
@@ -90,7 +92,8 @@ export function forceNewCluster(
   const commit = (lastIndex + 2) as LogIndex;
   const id = 1 + options.random.uint32() * 2 ** 16 + options.random.below(2 ** 16);
   const ancestors = checkpoint?.lineage ?? restoredGroupAncestors(roster.incarnation);
-  const incarnation = { id, restoredMs: Math.floor(options.clock.nowMs()), index: commit, backupMs, ancestors };
+  const restoredMs = Math.floor(options.clock.nowMs());
+  const incarnation = { id, restoredMs, index: commit, backupMs, ancestors, isMigration };
   const context = encodeRoster({ ...roster, members: [self], incarnation });
   const membership = encodeMembership({ ...singleNodeMembership(owner), context });
   if (reset !== undefined) journal.resetTo({ index: reset.index, term: reset.term, membership });
