@@ -27,7 +27,7 @@ const BUDGETS = {
   'bytes allocated for getFileInfo': { budget: 8100, slack: 2100 },
   'bytes allocated for getBlockLocations': { budget: 18_700, slack: 4000 },
   'bytes allocated for getListing of 100 files': { budget: 9800, slack: 2600 },
-  'bytes allocated for rename': { budget: 33_000, slack: 8000 },
+  'bytes allocated for rename': { budget: 35_000, slack: 8000 },
 } as const satisfies Record<string, Budget>;
 
 interface Budget {

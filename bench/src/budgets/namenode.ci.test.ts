@@ -58,7 +58,10 @@ test('a namenode stays within its budgets for the frequent calls', (t) =>
     const probe = join(scratch, 'probe');
     process.env.RFS_PROBE_SOCKET = probe;
     process.env.RFS_NODE_FLAGS = `--require ${join(import.meta.dirname, 'allocation-probe.js')}`;
-    const namenode = await NamenodeProcess.start({}, SERVER_AND_LOAD_CORES);
+    const namenode = await NamenodeProcess.start(
+      { 'rfs.namenode.store.flush-interval': '500ms' },
+      SERVER_AND_LOAD_CORES,
+    );
     t.after(() => namenode.stop());
     await createBenchDirectory(namenode.rpc, USER);
     const datanodes = await startFakeDatanodes(namenode.rpc, REPLICAS);
@@ -99,6 +102,8 @@ async function checkCalls(
     ['rename', forEachFile((path) => renameCall(path, `${path}.done`), acceptAnyReply)],
   ] as const) {
     await work('/bench/warm-up', DIRECTORY_FILES);
+    // Rows on disk cost more to read than buffered ones, so the count must not depend on the time of a flush.
+    await namenode.checkpointed();
     const allocations = await allocationsDuring(probe, () => work('/bench/counted', FILES));
     await checkBudget(t, `bytes allocated for ${calls}`, allocations, FILES);
   }
