@@ -134,8 +134,10 @@ export class BlockPoolService
   private opened: ReplicaStore | null = null;
   private readonly nameservices = new Map<string, Nameservice>();
   private readonly damaged: DamagedReplicas;
-  /** By the incarnation id of a restored namespace. All its namenodes wait for the same restore. */
-  private readonly trashRestores = new Map<number, Promise<void>>();
+  /** By the incarnation id of a restored namespace, the volumes whose trash is restored. An added volume replaces the store's array. */
+  private readonly restoredVolumes = new Map<number, readonly Volume[]>();
+  /** The running restore of the trash. All namenodes wait for it. */
+  private trashRestore: Promise<void> | undefined;
   private spaceMs = Number.NEGATIVE_INFINITY;
   private shuttingDown = false;
 
@@ -285,15 +287,19 @@ export class BlockPoolService
 
   /**
    * The restore of another backup may have moved blocks of this namespace to the replica trash. They must be back before the
-   * registration, or fsck would take them as lost.
+   * registration, or fsck would take them as lost. The datanode registers again whenever it gets a volume.
    */
-  private restoreTrash(incarnationId: number): Promise<void> {
-    return this.trashRestores.getOrInsertComputed(incarnationId, () =>
-      restoreTrashForIncarnation(this.opened!, incarnationId, this.options.log).catch((error) => {
-        this.trashRestores.delete(incarnationId);
-        throw error;
-      }),
-    );
+  private async restoreTrash(incarnationId: number): Promise<void> {
+    const store = this.opened!;
+    while (this.restoredVolumes.get(incarnationId) !== store.volumes) {
+      const { volumes } = store;
+      this.trashRestore ??= restoreTrashForIncarnation(store, incarnationId, this.options.log)
+        .then(() => void this.restoredVolumes.set(incarnationId, volumes))
+        .finally(() => {
+          this.trashRestore = undefined;
+        });
+      await this.trashRestore;
+    }
   }
 
   /**

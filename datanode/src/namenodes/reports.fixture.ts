@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -13,6 +14,7 @@ import {
   createLocalJobRunner,
   openReplicaStore,
   RoundRobinPolicy,
+  reconfigureVolumes,
   StorageDirectories,
   type Volume,
 } from '../store/index.js';
@@ -51,6 +53,7 @@ export class ReportingFixture {
   cacheCapacityBytes = 0;
   /** Makes the volume unverified, if the first namenode allows that. */
   hasSavedMap = false;
+  private volumeSet: Parameters<typeof reconfigureVolumes>[0] | undefined;
 
   constructor(replicas: readonly number[] = []) {
     this.service = new BlockPoolService({
@@ -76,7 +79,7 @@ export class ReportingFixture {
           toleratedFailures: 0,
         });
         for (const id of replicas) this.place(id);
-        for (const id of this.trashed) this.placeInTrash(id);
+        for (const id of this.trashed) this.placeInTrash('data', id);
         const store = await openReplicaStore(directories, namespace, {
           files: realFileSystem,
           clock: this.clock,
@@ -96,6 +99,7 @@ export class ReportingFixture {
           },
         });
         store.volumes[0]!.isUnverified = this.hasSavedMap && acceptsUnverified;
+        this.volumeSet = { store, directories, namespace };
         return store;
       },
       execute: (command, findIssuer) => {
@@ -145,6 +149,17 @@ export class ReportingFixture {
     return this.service.store!.volumes[0]!;
   }
 
+  /** Adds a second volume with replicas in its trash, as a reconfiguration does. */
+  async addVolume(trashed: readonly number[]): Promise<void> {
+    for (const id of trashed) this.placeInTrash('added', id);
+    const wanted = ['data', 'added'].map((name) => ({
+      directory: join(this.root, name),
+      storageType: 'DISK' as const,
+    }));
+    assert.deepEqual((await reconfigureVolumes(this.volumeSet!, wanted)).problems, []);
+    for (const actor of this.service.namenodes) actor.registerAgain();
+  }
+
   async end(): Promise<void> {
     await Promise.all(this.service.namenodes.map((actor) => actor.stop()));
     await this.service.store?.close();
@@ -159,8 +174,8 @@ export class ReportingFixture {
     fs.writeFileSync(join(directory, `blk_${id}_1001.meta`), Buffer.alloc(11));
   }
 
-  private placeInTrash(id: number): void {
-    const directory = join(this.root, 'data/current/BP-1/rfs-trash/1');
+  private placeInTrash(volume: string, id: number): void {
+    const directory = join(this.root, volume, 'current/BP-1/rfs-trash/1');
     fs.mkdirSync(directory, { recursive: true });
     fs.writeFileSync(join(directory, `${id}_1001.finalized`), Buffer.alloc(id));
     fs.writeFileSync(join(directory, `${id}_1001.meta`), Buffer.alloc(11));

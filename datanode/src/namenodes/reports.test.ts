@@ -59,6 +59,21 @@ test('the first report to each namenode has the replicas of the trash, if the na
   }
 });
 
+test('the trash of a volume that is added to a restored namespace is in the next report to each namenode', async () => {
+  const fixture = new ReportingFixture([5]).start(2, (namenode) => Object.assign(namenode, { incarnationId: 9 }));
+  for (const namenode of fixture.namenodes) await namenode.until(() => namenode.reports.length === 1);
+  await fixture.reportFinished();
+  await fixture.addVolume([6, 7]);
+  for (const namenode of fixture.namenodes) {
+    await namenode.until(() => namenode.reports.length === 2);
+    assert.deepEqual(
+      namenode.reports[1]!.reports.map(({ numberOfBlocks }) => numberOfBlocks),
+      [1, 2],
+    );
+  }
+  await fixture.end();
+});
+
 test('Hadoop 2.7 gets a full report without a lease, from the address that it has registered', async () => {
   const fixture = new ReportingFixture([5]).start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
