@@ -6,15 +6,21 @@ import { isMainThread } from 'node:worker_threads';
 import { serveProbe } from '../profile/index.js';
 
 const SAMPLING = {
-  samplingInterval: 1024,
+  // A prime, so that the samples do not fall on the same objects in each call.
+  samplingInterval: 509,
   includeObjectsCollectedByMajorGC: true,
   includeObjectsCollectedByMinorGC: true,
 };
+/**
+ * Optimized code allocates less, and when it is ready depends on the load of the machine. Random intervals between the samples
+ * would vary a small count by 5 %.
+ */
+const V8_FLAGS = '--no-turbofan --no-maglev --sampling-heap-profiler-suppress-randomness';
 
 if (isMainThread) {
-  // Optimized code allocates less, and when it is ready depends on the load of the machine. Before the start, these flags
-  // would invalidate the compiled code that bin/rfs.js keeps. Its subscriber runs after this one, hence the microtask.
-  subscribe('rfs.started', () => queueMicrotask(() => setFlagsFromString('--no-turbofan --no-maglev')));
+  // Before the start, the flags would invalidate the compiled code that bin/rfs.js keeps. Its subscriber runs after this one,
+  // hence the microtask.
+  subscribe('rfs.started', () => queueMicrotask(() => setFlagsFromString(V8_FLAGS)));
   serveProbe(
     process.env.RFS_PROBE_SOCKET!,
     (session) => session.post('HeapProfiler.startSampling', SAMPLING),

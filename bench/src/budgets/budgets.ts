@@ -22,12 +22,12 @@ const BUDGETS = {
   'store rows written for a new file': { budget: 17, slack: 0 },
   'store reads for a new file': { budget: 5, slack: 0 },
   'journal bytes for a new file': { budget: 930, slack: 40 },
-  // The sampling varies by 3 %.
-  'bytes allocated for a new file': { budget: 154_000, slack: 34_000 },
-  'bytes allocated for getFileInfo': { budget: 8100, slack: 2100 },
-  'bytes allocated for getBlockLocations': { budget: 18_700, slack: 4000 },
+  // These counts vary by less than 1 %, and by up to 5 % on an overloaded machine.
+  'bytes allocated for a new file': { budget: 151_000, slack: 31_000 },
+  'bytes allocated for getFileInfo': { budget: 7900, slack: 1900 },
+  'bytes allocated for getBlockLocations': { budget: 18_300, slack: 3600 },
   'bytes allocated for getListing of 100 files': { budget: 9800, slack: 2600 },
-  'bytes allocated for rename': { budget: 35_000, slack: 8000 },
+  'bytes allocated for rename': { budget: 34_300, slack: 7300 },
 } as const satisfies Record<string, Budget>;
 
 interface Budget {

@@ -28,6 +28,8 @@ const FILES = 300;
 const DIRECTORY_FILES = 100;
 const REPLICAS = 3;
 const USER = 'bench';
+/** How often these functions run depends on the speed of the machine. A timer ends LMDB's read transaction. */
+const PERIODIC = new Set(['processTimers', 'elections', 'heartbeat', 'decodeHeartbeatRequestProto', 'renewReadTxn']);
 
 test('a new file stays within its budgets in the store', async (t) => {
   const harness = NamespaceHarness.made();
@@ -120,8 +122,7 @@ async function allocationsDuring(probe: string, work: () => Promise<unknown>): P
   const { recordings } = await recordDuring<HeapProfiler.SamplingHeapProfileNode, unknown>([probe], work);
   const tally: Tally = new Map();
   const add = ({ callFrame, selfSize, children }: HeapProfiler.SamplingHeapProfileNode, owner?: string): void => {
-    // How often timers run depends on the speed of the machine.
-    if (callFrame.functionName === 'processTimers') return;
+    if (PERIODIC.has(callFrame.functionName)) return;
     // A function of rfs is charged with the built-ins that it calls.
     const charged = callFrame.url.endsWith('rfs.cjs') ? callFrame.functionName || owner || 'anonymous' : owner;
     if (charged !== undefined) addTo(tally, charged, selfSize);
