@@ -76,6 +76,8 @@ export class NamenodeActor implements BlockPoolActor {
   private hasReportedUnverified = false;
   private registration: DatanodeRegistrationProto | null = null;
   private registered = false;
+  /** Counts the calls of `registerAgain`. A registration that is in flight does not satisfy a later call. */
+  private registrationRequests = 0;
   private heartbeatDueMs = 0;
   private fullReportDueMs = 0;
   private incrementalDueMs = 0;
@@ -228,8 +230,9 @@ export class NamenodeActor implements BlockPoolActor {
     if (this.fullReportDueMs > nowMs + times.fullReportDelayMs) this.fullReportDueMs = nowMs + this.reportDelayMs();
   }
 
-  /** Registers again, because the namenode does not know this datanode any more. */
+  /** Registers again, because the namenode does not know this datanode any more, or its volumes have changed. */
   registerAgain(): void {
+    this.registrationRequests++;
     this.registered = false;
     this.alarm.wakeUp();
   }
@@ -305,6 +308,7 @@ export class NamenodeActor implements BlockPoolActor {
   }
 
   private async register(): Promise<void> {
+    const requests = this.registrationRequests;
     const { info } = await callNamenode(this.caller, 'versionRequest', { rfsClusterId: this.service.clusterId });
     const nameservice = info.rfsNameservice ?? '';
     if (nameservice !== this.nameservice) this.service.deregister(this);
@@ -327,7 +331,7 @@ export class NamenodeActor implements BlockPoolActor {
     this.service.registered(accepted);
     // A namenode knows a datanode by the address of its connection, and Apache's expects that address in every call.
     this.registration = { ...registration, datanodeID: accepted.datanodeID };
-    this.registered = true;
+    this.registered = this.registrationRequests === requests;
     // Apache's namenode keeps the cached blocks of a datanode that registers again, until the next report (CacheManager).
     this.cacheVersion = undefined;
     this.leaseId = 0n;

@@ -74,6 +74,23 @@ test('the trash of a volume that is added to a restored namespace is in the next
   await fixture.end();
 });
 
+test('the trash of a volume that is added during a registration is in the first report', async () => {
+  const fixture = new ReportingFixture([5]).start(1, (namenode) => Object.assign(namenode, { incarnationId: 9 }));
+  const [namenode] = fixture.namenodes as [FakeNamenode];
+  const response = Promise.withResolvers<void>();
+  await namenode.until(() => namenode.count('versionRequest') === 1);
+  namenode.delay = response.promise;
+  while (namenode.count('registerDatanode') === 0) await new Promise(setImmediate);
+  await fixture.addVolume([6, 7]);
+  response.resolve();
+  await namenode.until(() => namenode.reports.length === 1);
+  assert.deepEqual(
+    namenode.reports[0]!.reports.map(({ numberOfBlocks }) => numberOfBlocks),
+    [1, 2],
+  );
+  await fixture.end();
+});
+
 test('Hadoop 2.7 gets a full report without a lease, from the address that it has registered', async () => {
   const fixture = new ReportingFixture([5]).start();
   const [namenode] = fixture.namenodes as [FakeNamenode];
