@@ -39,10 +39,10 @@ test('rfs fsck says HEALTHY, and CORRUPT with the name of the file that lost all
     for (const { pid } of cluster.description.datanodes) killHard(pid);
     await until('both replicas are missed', async () => (await rfs('fsck', '/')).code === 1);
 
-    await until('the other file is whole again', async () => {
-      const { replicatedBlocks } = JSON.parse((await rfs('fsck', '/kept', '--json')).out);
-      return replicatedBlocks.missingReplicas === 0;
-    });
+    // Datanodes that restart slowly count as dead, and then the other file has no replica either.
+    await until('both datanodes have reported the other file', async () =>
+      (await rfs('fsck', '/kept', '-files', '-blocks')).out.includes(' Live_repl=2'),
+    );
     const corrupt = await rfs('fsck', '/');
     assert.equal(corrupt.code, 1);
     assert.match(corrupt.out, /\n\/lost: MISSING 1 blocks of total size \d+ B\.\nStatus: CORRUPT\n/);
@@ -59,10 +59,9 @@ test('rfs fsck says HEALTHY, and CORRUPT with the name of the file that lost all
     assert.match(explanations[0].happened, /^no good replica is left\. /);
 
     // Between the two block reports, the namenode may have scheduled a copy from the second datanode.
-    await until('no copy of the lost block is pending', async () => {
-      const { out } = await rfs('fsck', '/lost', '-move', '--dry-run');
-      return !out.includes('is being copied or repaired');
-    });
+    await until('the loss is certain', async () =>
+      (await rfs('fsck', '/lost', '-move', '--dry-run')).out.includes('/lost would be moved'),
+    );
     assert.equal((await rfs('fsck', '/lost', '-move')).code, 1);
     assert.equal((await rfs('fs', '-test', '-d', '/lost+found/lost')).code, 0);
     assert.equal((await rfs('fsck', '/', '-delete')).code, 1);
