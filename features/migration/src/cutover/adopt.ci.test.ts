@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { migrateStore } from '@rfs/namenode/offline';
+import { becomeSoleMember, migrateStore } from '@rfs/namenode/offline';
 import { ImageReader } from '../apache/image/index.js';
 import { readVersionFile } from '../apache/storage/index.js';
 import { exportToApache, type RollbackExportReport } from './rollback.js';
@@ -35,6 +35,14 @@ test('a preparation catches up with the edits, and after the cutover nothing is 
   machine.removeStateOfRfs();
   await machine.adopt();
   await assert.rejects(machine.serve(), /contains a file system of Apache/);
+});
+
+test('a cutover does not make the datanodes restore their replica trash, but a later recovery of the group does', async (t) => {
+  const [machine] = await createMigratedFixture(t);
+  assert.equal((await machine.handshake()).rfsRestoredIncarnationId, undefined);
+  const inPlace = { disk: machine.disk, directory: machine.path('a'), checkpoint: undefined, safeMode: { on: false } };
+  await becomeSoleMember(machine.config, machine.env, inPlace);
+  assert.ok((await machine.handshake()).rfsRestoredIncarnationId! > 0);
 });
 
 test('a prepared store is not used when Apache was rolled back to an earlier state', async (t) => {

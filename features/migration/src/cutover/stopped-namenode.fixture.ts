@@ -11,8 +11,16 @@ import { silentLogger } from '@rfs/base/log';
 import { systemClock, systemRandom } from '@rfs/base/system';
 import type { NamenodeEnv } from '@rfs/namenode/environment';
 import { startNamenode } from '@rfs/namenode/node';
-import { SafeModeActionProto } from '@rfs/protocol/messages';
-import { callAsync, protocols, ReconnectingRpcClient, RpcClientIdentity } from '@rfs/protocol/rpc';
+import { type NamespaceInfoProto, SafeModeActionProto } from '@rfs/protocol/messages';
+import {
+  callAsync,
+  type Protocol,
+  protocols,
+  ReconnectingRpcClient,
+  type RpcCaller,
+  RpcClientIdentity,
+  type RpcMethodSet,
+} from '@rfs/protocol/rpc';
 import { openApacheStorage } from '../apache/storage/index.js';
 import { migrationNamenodeFeature as migration } from '../server/namenode.js';
 import { abortCutover } from './abort.js';
@@ -79,13 +87,9 @@ export class StoppedNamenodeFixture {
   isFenced = async () => (await openApacheStorage(this.config)).version.isFenced;
 
   /** Runs the namenode, creates a directory if one is given, and returns how many entries there are. */
-  async serve(directory?: string): Promise<number> {
-    const namenode = await startNamenode(this.config, this.env, [migration]);
-    const { clock, random, user } = this.env;
+  serve(directory?: string): Promise<number> {
     const protocol = protocols.client;
-    const caller = { user, protocol, identity: new RpcClientIdentity(random), clock };
-    const client = new ReconnectingRpcClient({ ...namenode.rpc, ...caller });
-    try {
+    return this.whileServing(protocol, async (client) => {
       if (directory !== undefined) {
         await callAsync(client, protocol, 'setSafeMode', { action: SafeModeActionProto.SAFEMODE_LEAVE });
         await callAsync(client, protocol, 'mkdirs', { src: directory, masked: { perm: 0o755 }, createParent: true });
@@ -93,6 +97,28 @@ export class StoppedNamenodeFixture {
       const answer = await callAsync(client, protocol, 'getContentSummary', { path: '/' });
       assert.ok(!isFailure(answer));
       return answer.summary.fileCount + answer.summary.directoryCount;
+    });
+  }
+
+  /** Runs the namenode, and returns what it tells a datanode about the namespace. */
+  handshake(): Promise<NamespaceInfoProto> {
+    return this.whileServing(protocols.datanode, async (client) => {
+      const answer = await callAsync(client, protocols.datanode, 'versionRequest', {});
+      assert.ok(!isFailure(answer));
+      return answer.info;
+    });
+  }
+
+  private async whileServing<Result>(
+    protocol: Protocol<RpcMethodSet>,
+    use: (client: RpcCaller) => Promise<Result>,
+  ): Promise<Result> {
+    const namenode = await startNamenode(this.config, this.env, [migration]);
+    const { clock, random, user } = this.env;
+    const caller = { user, protocol, identity: new RpcClientIdentity(random), clock };
+    const client = new ReconnectingRpcClient({ ...namenode.rpc, ...caller });
+    try {
+      return await use(client);
     } finally {
       client.close();
       await namenode.close();
