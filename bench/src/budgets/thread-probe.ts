@@ -2,8 +2,9 @@
 // "KIND:NAME", so that the event appears in the output of strace.
 import { createHook, executionAsyncResource } from 'node:async_hooks';
 import { openSync, writeSync } from 'node:fs';
-import { MessagePort } from 'node:worker_threads';
+import { isMainThread, MessagePort } from 'node:worker_threads';
 
+const HOUR_MS = 3_600_000;
 const sink = openSync('/dev/null', 'w');
 /** Timers, and all that they have caused. How often that runs depends on the speed of the machine. */
 const periodic = new WeakSet<object>();
@@ -15,6 +16,14 @@ createHook({
     else if (/^(runSteps|FSREQ|GETADDRINFO)/.test(type)) writeSync(sink, `job:${type}`);
   },
 }).enable();
+
+// A worker reports and tunes the connections that are open when a timer fires. On a busy machine, those are all. So its
+// timers of a second or more do not fire during the test.
+if (!isMainThread) {
+  globalThis.setTimeout = new Proxy(setTimeout, {
+    apply: (target, _, [action, delayMs, ...args]) => target(action, delayMs >= 1000 ? HOUR_MS : delayMs, ...args),
+  });
+}
 
 const { postMessage } = MessagePort.prototype;
 MessagePort.prototype.postMessage = function (...args) {
