@@ -17,8 +17,8 @@ createHook({
   },
 }).enable();
 
-// A worker reports and tunes the connections that are open when a timer fires. On a busy machine, those are all. So its
-// timers of a second or more do not fire during the test.
+// On timers, a worker reports its open connections to the main thread and enables their keep-alive. On a busy machine,
+// that would affect most blocks. So a worker's timeouts of a second or more are postponed beyond the end of the test.
 if (!isMainThread) {
   globalThis.setTimeout = new Proxy(setTimeout, {
     apply: (target, _, [action, delayMs, ...args]) => target(action, delayMs >= 1000 ? HOUR_MS : delayMs, ...args),
